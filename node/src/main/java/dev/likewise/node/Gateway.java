@@ -14,7 +14,6 @@ import dev.likewise.node.host.Observability;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.ops.metrics.ProcessMetrics;
 import dev.likewise.node.redis.RedisServer;
-import dev.likewise.node.service.Admission;
 import dev.likewise.node.telemetry.Components;
 import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
@@ -44,7 +43,7 @@ public final class Gateway implements AutoCloseable {
 
     private Gateway(GatewayConfig config, ApiSettings settings) throws IOException {
         this.config = config;
-        client = new CellClient(config, settings, Admission.sharedSettings(settings), supervisor);
+        client = new CellClient(config, settings, supervisor);
         metrics = new ProcessMetrics(monitored, Clock.systemUTC());
         monitored.add(supervisor, client);
     }

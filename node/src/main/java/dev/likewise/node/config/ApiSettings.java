@@ -1,5 +1,7 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.LOCAL;
+
 import com.google.re2j.PatternSyntaxException;
 import dev.likewise.common.HostPort;
 import dev.likewise.common.HttpUrl;
@@ -11,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -31,6 +32,7 @@ public record ApiSettings(
 
         @Setting(
                 name = "memory-budget",
+                agree = LOCAL,
                 value = "a third of the heap, at least 1GiB",
                 range = "32KiB to 1024GiB",
                 help = "The approximate memory for caches and buffers, on and off the heap. Each gets a fixed share,"
@@ -145,17 +147,6 @@ public record ApiSettings(
         values.require(filtered || comments.filterTaps().equals("off"), "filter-taps", "with filter-url");
     }
 
-    /**
-     * Returns a setting, such as {@code private-reads}, by which another process protects data that this one publishes.
-     *
-     * @param shared the values that the other process reports for comparison, by name
-     */
-    public Optional<String> missingProtection(Map<String, String> shared) {
-        return !auth.privateReads() && Boolean.parseBoolean(shared.get(AuthSettings.PRIVATE_READS))
-                ? Optional.of(AuthSettings.PRIVATE_READS)
-                : relations.morePrivateAmong(shared).map(declaration -> "relation " + declaration);
-    }
-
     /** Enforces the secure default that a port which other machines can reach must authenticate its clients. */
     void requireProtected(
             SettingValues values, String name, InetSocketAddress address, boolean isProtected, String protection) {
@@ -167,23 +158,19 @@ public record ApiSettings(
 
     /** The listen addresses for clients and operators. Port 0 selects a free port. */
     public record PortSettings(
-            @Setting(
-                    name = "http",
-                    value = "127.0.0.1:8080",
-                    expected = HostPort.LISTEN_EXPECTED,
-                    help = "The listen address for clients.")
+            @Setting(name = "http", agree = LOCAL, value = "127.0.0.1:8080", help = "The listen address for clients.")
             InetSocketAddress http,
 
             @Setting(
                     name = "admin",
+                    agree = LOCAL,
                     value = "127.0.0.1:7080",
-                    expected = HostPort.LISTEN_EXPECTED,
                     help = "The listen address for operators.")
             InetSocketAddress admin,
 
             @Setting(
                     name = "redis",
-                    expected = HostPort.LISTEN_EXPECTED,
+                    agree = LOCAL,
                     help = "The listen address for back ends that use the Redis protocol; disabled without it."
                             + " It shares the tokens and the certificate of the public port, and requires both"
                             + " unless it is a loopback address.")
@@ -191,6 +178,7 @@ public record ApiSettings(
 
             @Setting(
                     name = "advertise-http",
+                    agree = LOCAL,
                     pattern = HostPort.BASE_URL,
                     expected = "like https://eu.example",
                     help = "The base URL at which clients reach this process, if it differs from the http"
@@ -199,6 +187,7 @@ public record ApiSettings(
 
             @Setting(
                     name = "cors-origins",
+                    agree = LOCAL,
                     expected = "*, localhost, or an origin like https://app.example or capacitor://localhost"
                             + " without a path or wildcard; if a host with non-ASCII letters is rejected, write it"
                             + " in Punycode",
@@ -209,6 +198,7 @@ public record ApiSettings(
 
             @Setting(
                     name = "insecure",
+                    agree = LOCAL,
                     value = "false",
                     help = "Allow non-loopback addresses without the protection that they normally require and,"
                             + " with auth none, any Host header and trusted-proxies. Anyone who can reach the ports"
@@ -223,31 +213,32 @@ public record ApiSettings(
     public record TlsSettings(
             @Setting(
                     name = "tls-cert-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "A PEM certificate chain that starts with the server's certificate. The public port"
                             + " then accepts only TLS. Requires tls-key-file.")
             Optional<Path> certFile,
 
             @Setting(
                     name = "tls-key-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "The private key of that certificate, as unencrypted PKCS#8 in PEM.")
             Optional<Path> keyFile,
 
             @Setting(
                     name = "admin-tls-cert-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "Like tls-cert-file, but for the admin port. Requires admin-tls-key-file.")
             Optional<Path> adminCertFile,
 
             @Setting(
                     name = "admin-tls-key-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "The private key of the admin port's certificate.")
             Optional<Path> adminKeyFile,
 
             @Setting(
                     name = "tls-check-interval",
+                    agree = LOCAL,
                     value = TlsFiles.CHECK_MILLIS + "ms",
                     range = "1ms to 1h",
                     fixed = true)
@@ -278,24 +269,31 @@ public record ApiSettings(
      * @param readQueueMax how many reads may wait for a read thread; further ones get 503
      */
     public record ServingSettings(
-            @Setting(name = "event-loops", value = "as many as processors", range = "1 to 256", fixed = true)
+            @Setting(
+                    name = "event-loops",
+                    agree = LOCAL,
+                    value = "as many as processors",
+                    range = "1 to 256",
+                    fixed = true)
             int eventLoops,
 
             @Setting(
                     name = "read-threads",
+                    agree = LOCAL,
                     value = "as many as processors, at least 4",
                     range = "1 to 256",
                     fixed = true)
             int readThreads,
 
-            @Setting(name = "read-queue-max", value = "1024", range = "1 to 1000000", fixed = true)
+            @Setting(name = "read-queue-max", agree = LOCAL, value = "1024", range = "1 to 1000000", fixed = true)
             int readQueueMax,
 
-            @Setting(name = "events-followers-max", value = "100", range = "0 to 10000", fixed = true)
+            @Setting(name = "events-followers-max", agree = LOCAL, value = "100", range = "0 to 10000", fixed = true)
             int eventsFollowersMax,
 
             @Setting(
                     name = "pause-threshold",
+                    agree = LOCAL,
                     value = "1s",
                     range = "1s to 1h",
                     help = "How long the process may be suspended before it rejects, with 503, the writes that may"
@@ -305,6 +303,7 @@ public record ApiSettings(
 
             @Setting(
                     name = "drain-notice",
+                    agree = LOCAL,
                     value = "2s",
                     range = "0ms to 1h",
                     help = "How long a process that is shutting down reports that it is not ready while it still"
@@ -314,6 +313,7 @@ public record ApiSettings(
 
             @Setting(
                     name = "drain-timeout",
+                    agree = LOCAL,
                     value = "10s",
                     range = "0ms to 1h",
                     help = "How long a process that is shutting down waits for pending requests. A node then"
@@ -330,16 +330,17 @@ public record ApiSettings(
     public record LiveSettings(
             @Setting(
                     name = "live-tick",
+                    agree = LOCAL,
                     value = "1s",
                     range = "100ms to 1min",
                     help = "How often a client receives the count of a post that keeps changing. The first"
                             + " change to an idle post is sent immediately.")
             long tickMillis,
 
-            @Setting(name = "live-heartbeat", value = "15s", range = "100ms to 5min", fixed = true)
+            @Setting(name = "live-heartbeat", agree = LOCAL, value = "15s", range = "100ms to 5min", fixed = true)
             long heartbeatMillis,
 
-            @Setting(name = "live-posts-max", value = "500", range = "1 to 1000000", fixed = true)
+            @Setting(name = "live-posts-max", agree = LOCAL, value = "500", range = "1 to 1000000", fixed = true)
             int postsMax) {
 
         /** Returns how many posts one socket with the scope {@code live:gateway} may watch. */

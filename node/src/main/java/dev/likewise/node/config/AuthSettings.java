@@ -1,5 +1,9 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.CONTENT;
+import static dev.likewise.node.config.Agreement.LOCAL;
+import static dev.likewise.node.config.Agreement.VALUE;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +16,8 @@ import java.util.Optional;
 public record AuthSettings(
         @Setting(
                 name = "auth",
+                agree = VALUE,
+                lax = "none",
                 value = "none",
                 pattern = "none|jwt|visitor|(none|jwt),visitor|visitor,(none|jwt)",
                 expected = "none or jwt or visitor or jwt,visitor or none,visitor",
@@ -21,7 +27,9 @@ public record AuthSettings(
         String mode,
 
         @Setting(
-                name = AuthSettings.PRIVATE_READS,
+                name = "private-reads",
+                agree = VALUE,
+                lax = "false",
                 value = "false",
                 help = "Require a token for every read of likes, comments and other data, including live counts."
                         + " Requires auth jwt without visitors. Set it on all gateways, and then on all nodes.")
@@ -29,6 +37,8 @@ public record AuthSettings(
 
         @Setting(
                 name = "likers-visibility",
+                agree = VALUE,
+                lax = {"everyone", "users"},
                 value = "users",
                 pattern = "everyone|users|scope",
                 help = "Who may list the likers of a post: everyone, users with an account, or tokens with"
@@ -37,7 +47,7 @@ public record AuthSettings(
 
         @Setting(
                 name = "admin-token-file",
-                expected = "a file",
+                agree = LOCAL,
                 help = "A file with the token for the admin port: 16 to 1024 printable characters without"
                         + " spaces. During a rotation, a second line holds another valid token. Reloaded when it"
                         + " changes.")
@@ -47,7 +57,9 @@ public record AuthSettings(
 
         VisitorSettings visitorSettings) {
 
-    public static final String PRIVATE_READS = "private-reads";
+    public AuthSettings {
+        mode = mode.replaceFirst("visitor,(.+)", "$1,visitor");
+    }
 
     /** The default, {@code auth none}. */
     public static final AuthSettings NONE = SettingValues.defaults(AuthSettings.class);
@@ -73,10 +85,8 @@ public record AuthSettings(
         EVERYONE,
         /** Users with an account. Visitors and anonymous callers still see the sample of likers. */
         USERS,
-        /** Callers with the scope {@link #SCOPE_NAME}, which the sample then requires too. */
-        SCOPE;
-
-        public static final String SCOPE_NAME = "likers:read";
+        /** Callers with the scope {@code likers:read}, which the sample then requires too. */
+        SCOPE
     }
 
     /**
@@ -89,6 +99,7 @@ public record AuthSettings(
 
             @Setting(
                     name = "jwt-jwks-url",
+                    agree = LOCAL,
                     pattern = "https?://[!-~&&[^@#]]{1,1000}|disabled",
                     expected = "an https URL without a password, or disabled",
                     help = "The URL of the identity provider's JWK set, if it has no discovery document. disabled turns"
@@ -97,31 +108,31 @@ public record AuthSettings(
 
             @Setting(
                     name = "jwt-ca-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "The PEM certificates of the CAs that sign the identity provider's certificate. Without"
                             + " it, Java's default trust store is used.")
             Optional<Path> caFile,
 
             @Setting(
                     name = "jwt-cache-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "Where the identity provider's keys are saved, for a restart during its outage. A node"
                             + " uses " + JwtSettings.OWN_CACHE + " in its data directory; a gateway has no default.")
             Optional<Path> cacheFile,
 
-            @Setting(name = "jwt-refresh-interval", value = "1min", range = "10ms to 1h", fixed = true)
+            @Setting(name = "jwt-refresh-interval", agree = LOCAL, value = "1min", range = "10ms to 1h", fixed = true)
             long refreshMillis,
 
             @Setting(
                     name = "jwt-jwks-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "A JWK set with the verification keys, instead of discovery: RSA of at least 2048 bits,"
                             + " EC, Ed25519, or oct for HS256. Requires jwt-audience. Reloaded when it changes.")
             Optional<Path> jwksFile,
 
             @Setting(
                     name = "jwt-secret-file",
-                    expected = "a file",
+                    agree = CONTENT,
                     help = "A file with the secret for HS256 tokens: at least 32 bytes, not counting trailing"
                             + " whitespace. Reloaded when it changes.")
             Optional<Path> secretFile) {
@@ -144,6 +155,7 @@ public record AuthSettings(
     public record ClaimSettings(
             @Setting(
                     name = "jwt-issuer",
+                    agree = VALUE,
                     pattern = "\\S{1,255}",
                     expected = "1 to 255 characters without spaces",
                     help = "The required value of the iss claim. If it is a URL and jwt-audience is set, the"
@@ -152,6 +164,7 @@ public record AuthSettings(
 
             @Setting(
                     name = "jwt-audience",
+                    agree = VALUE,
                     pattern = "\\S{1,255}",
                     expected = "names of 1 to 255 characters without spaces",
                     help = "The accepted values of the aud claim, or of client_id in a token without aud. Without"
@@ -160,6 +173,7 @@ public record AuthSettings(
 
             @Setting(
                     name = "jwt-user-claim",
+                    agree = VALUE,
                     value = "sub",
                     pattern = ClaimSettings.PATH,
                     expected = "names like oid or app_metadata.user_id",
@@ -169,6 +183,7 @@ public record AuthSettings(
 
             @Setting(
                     name = "jwt-scope-claim",
+                    agree = VALUE,
                     value = "scope,scp,roles,permissions",
                     pattern = ClaimSettings.PATH,
                     expected = "names like permissions or realm_access.roles",
@@ -178,6 +193,8 @@ public record AuthSettings(
 
             @Setting(
                     name = "jwt-allow-anonymous",
+                    agree = VALUE,
+                    lax = "true",
                     value = "false",
                     help = "Treat the anonymous users of Firebase or Supabase as accounts, although anyone"
                             + " can create any number of them.")
@@ -195,18 +212,19 @@ public record AuthSettings(
     public record VisitorSettings(
             @Setting(
                     name = "visitor-key-file",
-                    expected = "a file",
+                    agree = CONTENT,
                     help = "A file with the keys for visitor tokens: 1 to 4 lines of at least 32 characters, of"
                             + " which the first is the signing key. Must be the same on all nodes. Reloaded when it"
                             + " changes. Without it, a node that has no peers generates visitor.key in its data"
                             + " directory.")
             Optional<Path> configuredKeyFile,
 
-            @Setting(name = "visitor-generated-key-file", expected = "a file", fixed = true, nodeOnly = true)
+            @Setting(name = "visitor-generated-key-file", agree = LOCAL, fixed = true, nodeOnly = true)
             Optional<Path> generatedKeyFile,
 
             @Setting(
                     name = "visitor-work-bits",
+                    agree = VALUE,
                     value = "0",
                     range = "0 to 24",
                     help = "The proof of work required of a new visitor, in leading zero bits of a SHA-256 hash;"

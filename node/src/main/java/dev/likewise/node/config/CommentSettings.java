@@ -1,5 +1,9 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.LOCAL;
+import static dev.likewise.node.config.Agreement.PRESENCE;
+import static dev.likewise.node.config.Agreement.VALUE;
+
 import dev.likewise.common.HostPort;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +13,7 @@ import java.util.Optional;
 public record CommentSettings(
         @Setting(
                 name = "reactions",
+                agree = VALUE,
                 value = "👍,❤️,😂,😮,😢,😡",
                 pattern = "[^,\\s\\p{Cntrl}]{1,32}(,[^,\\s\\p{Cntrl}]{1,32}){0,31}",
                 expected = "1 to 32 comma-separated names, each 1 to 32 characters without spaces",
@@ -19,6 +24,7 @@ public record CommentSettings(
 
         @Setting(
                 name = "comment-edit-time",
+                agree = VALUE,
                 value = "15min",
                 range = "0ms to 3650d",
                 nodeOnly = true,
@@ -27,6 +33,7 @@ public record CommentSettings(
 
         @Setting(
                 name = "rate-comments",
+                agree = LOCAL,
                 value = "10",
                 range = "0 to 1000000",
                 nodeOnly = true,
@@ -37,6 +44,7 @@ public record CommentSettings(
 
         @Setting(
                 name = "filter-url",
+                agree = PRESENCE,
                 pattern = HostPort.BASE_URL + "(/[A-Za-z0-9._~/-]*)?",
                 expected = "like https://filter.example/check",
                 help = "The URL of your filter service, which passes, holds or rejects each comment."
@@ -45,13 +53,14 @@ public record CommentSettings(
 
         @Setting(
                 name = "filter-token-file",
-                expected = "a file",
+                agree = LOCAL,
                 help = "A file with a bearer token for filter-url, or with a complete Authorization value"
                         + " such as Basic dXNlcjpwYXNz. Read once at startup.")
         Optional<Path> filterTokenFile,
 
         @Setting(
                 name = "filter-timeout",
+                agree = LOCAL,
                 value = "500ms",
                 range = "1ms to 2s",
                 help = "How long a comment or a like waits for the verdict from filter-url.")
@@ -59,6 +68,7 @@ public record CommentSettings(
 
         @Setting(
                 name = "filter-on-timeout",
+                agree = VALUE,
                 value = "hold",
                 pattern = "pass|hold|reject",
                 help = "What happens to a comment if filter-url does not return a verdict in time.")
@@ -66,6 +76,7 @@ public record CommentSettings(
 
         @Setting(
                 name = "filter-taps",
+                agree = VALUE,
                 value = "off",
                 pattern = "off|pass|reject",
                 help = "With pass or reject, likes, reactions, named relations and views are also sent to"

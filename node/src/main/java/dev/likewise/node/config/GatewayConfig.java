@@ -1,5 +1,7 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.LOCAL;
+
 import dev.likewise.common.HostPort;
 import dev.likewise.common.HttpUrl;
 import dev.likewise.node.config.SettingSources.RawValue;
@@ -28,6 +30,7 @@ public final class GatewayConfig {
     public record CellSettings(
             @Setting(
                     name = "cell-url",
+                    agree = LOCAL,
                     pattern = "[a-z0-9-]{1,32}=" + HostPort.BASE_URL,
                     expected = "like a=http://a-eu:7080",
                     help = "The name of a cell and the admin URL of one of its nodes. List all nodes of all"
@@ -36,20 +39,21 @@ public final class GatewayConfig {
 
             @Setting(
                     name = "cell-token-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "A file with the token for the nodes' admin ports. If it has two lines, the first is"
                             + " sent. Reloaded for each connection.")
             Optional<Path> cellTokenFile,
 
             @Setting(
                     name = "cell-ca-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "The PEM certificates of the CAs that sign the certificates of the nodes' admin"
                             + " ports. Without it, the gateway uses Java's default trust store.")
             Optional<Path> cellCaFile,
 
             @Setting(
                     name = "link-timeout",
+                    agree = LOCAL,
                     value = "5s",
                     range = "20ms to 1h",
                     help = "How long a link to a node may receive nothing before it is closed.")
@@ -57,6 +61,7 @@ public final class GatewayConfig {
 
             @Setting(
                     name = "count-cache",
+                    agree = LOCAL,
                     value = "1s",
                     range = "0ms to 1min",
                     help = "How long the gateway caches a cell's partial count; 0ms queries the cell for every"
@@ -65,6 +70,7 @@ public final class GatewayConfig {
 
             @Setting(
                     name = "region-url",
+                    agree = LOCAL,
                     pattern = "[a-z0-9-]{1,32}=" + HostPort.BASE_URL,
                     expected = "like us=https://us.example",
                     help = "A region and the base URL at which clients reach its gateways. Clients read these"

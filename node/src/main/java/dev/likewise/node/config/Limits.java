@@ -1,5 +1,7 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.LOCAL;
+
 /**
  * The limits on what an HTTP server accepts from clients.
  *
@@ -8,14 +10,15 @@ package dev.likewise.node.config;
  *     read
  */
 public record Limits(
-        @Setting(name = "body-bytes-max", value = "1MiB", range = "256 to 64MiB", fixed = true)
+        @Setting(name = "body-bytes-max", agree = LOCAL, value = "1MiB", range = "256 to 64MiB", fixed = true)
         int bodyBytesMax,
 
-        @Setting(name = "pipelined-max", value = "128", range = "1 to 10000", fixed = true)
+        @Setting(name = "pipelined-max", agree = LOCAL, value = "128", range = "1 to 10000", fixed = true)
         int pipelinedMax,
 
         @Setting(
                 name = "connections-max",
+                agree = LOCAL,
                 value = "one for each 32 KiB of heap, at most 16,384",
                 range = "1 to 1000000",
                 help = "The maximum number of open client connections. With tls-cert-file, the default is"
@@ -52,6 +55,7 @@ public record Limits(
     public record Timeouts(
             @Setting(
                     name = "http-idle-timeout",
+                    agree = LOCAL,
                     value = "11min",
                     range = "10ms to 1h",
                     help = "How long an idle connection stays open; an eighth of this while more than half of"
@@ -59,13 +63,13 @@ public record Limits(
                             + " because otherwise a request can race with the close and the proxy responds with 502.")
             long idleMillis,
 
-            @Setting(name = "http-request-timeout", value = "10s", range = "10ms to 1h", fixed = true)
+            @Setting(name = "http-request-timeout", agree = LOCAL, value = "10s", range = "10ms to 1h", fixed = true)
             long requestMillis,
 
-            @Setting(name = "http-write-timeout", value = "30s", range = "10ms to 1h", fixed = true)
+            @Setting(name = "http-write-timeout", agree = LOCAL, value = "30s", range = "10ms to 1h", fixed = true)
             long writeMillis,
 
-            @Setting(name = "http-linger-timeout", value = "2s", range = "10ms to 1h", fixed = true)
+            @Setting(name = "http-linger-timeout", agree = LOCAL, value = "2s", range = "10ms to 1h", fixed = true)
             long lingerMillis) {
 
         /** The default values. */

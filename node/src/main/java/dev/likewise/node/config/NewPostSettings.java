@@ -1,5 +1,8 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.LOCAL;
+import static dev.likewise.node.config.Agreement.VALUE;
+
 import com.google.re2j.Pattern;
 import java.util.Optional;
 
@@ -7,6 +10,7 @@ import java.util.Optional;
 public record NewPostSettings(
         @Setting(
                 name = "new-post-pattern",
+                agree = VALUE,
                 pattern = ".{1,1024}",
                 expected = "a regular expression in RE2 syntax, like post-[0-9]+",
                 help = "End users can like, view or comment on an unknown post only if its whole id matches"
@@ -15,6 +19,7 @@ public record NewPostSettings(
 
         @Setting(
                 name = "rate-new-posts",
+                agree = LOCAL,
                 value = "60",
                 range = "0 to 1000000",
                 help = "Unknown posts per minute that the end users of one IPv4 address or IPv6 /64 may"

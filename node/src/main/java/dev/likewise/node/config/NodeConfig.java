@@ -173,7 +173,7 @@ public final class NodeConfig {
         return new GossipSettings(
                 cluster(),
                 placement(),
-                settings.api().relations().shared(),
+                SharedSettings.ofHandshake(settings).values(),
                 peers(),
                 links.heartbeatMillis(),
                 links.linkTimeoutMillis(),

@@ -1,5 +1,7 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.LOCAL;
+
 import java.util.List;
 
 /**
@@ -8,6 +10,7 @@ import java.util.List;
 public record RateSettings(
         @Setting(
                 name = "rate-user",
+                agree = LOCAL,
                 value = "20",
                 range = "0 to 1000000",
                 help = "Requests per second allowed for one user, in bursts of twice as many; 0 for no limit."
@@ -16,6 +19,7 @@ public record RateSettings(
 
         @Setting(
                 name = "rate-address",
+                agree = LOCAL,
                 value = "200",
                 range = "0 to 1000000",
                 help = "Requests per second allowed for one IPv4 address or IPv6 /64, in bursts of twice as"
@@ -25,6 +29,7 @@ public record RateSettings(
 
         @Setting(
                 name = "trusted-proxies",
+                agree = LOCAL,
                 expected = "an address, or a block like 10.0.0.0/8",
                 help = "Proxies whose X-Forwarded-For header is trusted. The client address is the last one"
                         + " in that header that is not a trusted proxy. With auth none, this requires insecure.")
@@ -32,6 +37,7 @@ public record RateSettings(
 
         @Setting(
                 name = "rate-visitors",
+                agree = LOCAL,
                 value = "60",
                 range = "0 to 1000000",
                 help = "New visitors per hour allowed for one IPv4 address or IPv6 /64, in bursts of five times as"

@@ -1,8 +1,8 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.HANDSHAKE;
+
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 public record RelationSettings(
         @Setting(
                 name = "relation",
+                agree = HANDSHAKE,
                 expected =
                         "NAME[:target=post|user][:count=public|private][:list=public|private], where NAME has 1 to 32 of the letters a-z and is neither likes nor visitor, and a public list needs a public count",
                 help =
@@ -19,8 +20,6 @@ public record RelationSettings(
 
     /** Bounds the cost of a feed page, which can include every relation. */
     private static final int DECLARED_MAX = 16;
-
-    private static final String SHARED_PREFIX = "relation ";
 
     private static final List<RelationDeclaration> DEFAULTS =
             Stream.of("shares", "saves").map(RelationDeclaration::parse).toList();
@@ -38,24 +37,5 @@ public record RelationSettings(
         SortedMap<String, RelationDeclaration> all = new TreeMap<>();
         Stream.concat(DEFAULTS.stream(), declared.stream()).forEach(each -> all.put(each.name(), each));
         return all;
-    }
-
-    /**
-     * Returns a new map of the values that two processes compare. Each relation has its own entry, so that one can be
-     * added in a rolling restart.
-     */
-    public SortedMap<String, String> shared() {
-        SortedMap<String, String> shared = new TreeMap<>();
-        byName().forEach((name, declaration) -> shared.put(SHARED_PREFIX + name, declaration.toString()));
-        return shared;
-    }
-
-    /** Returns an entry of another process's {@link #shared} values that keeps private what this process publishes. */
-    Optional<RelationDeclaration> morePrivateAmong(Map<String, String> shared) {
-        return byName().values().stream()
-                .flatMap(own -> Stream.ofNullable(shared.get(SHARED_PREFIX + own.name()))
-                        .map(RelationDeclaration::parse)
-                        .filter(own::isMorePublicThan))
-                .findFirst();
     }
 }

@@ -21,10 +21,17 @@ import java.lang.annotation.Target;
     /** The {@link #pattern} for the name of a cluster, cell, region or node. */
     String ID = "[a-z0-9-]{1,32}";
 
-    String ID_EXPECTED = "1 to 32 of the characters a-z, 0-9 and '-'";
-
     /** The name on the command line, without the leading dashes. */
     String name();
+
+    /** What all processes must have in common. It has no default, so that every new setting needs a decision. */
+    Agreement agree();
+
+    /**
+     * For a setting that restricts reads, the words that make a value less strict, starting with the one that publishes
+     * most. A gateway does not use a node that is stricter than itself.
+     */
+    String[] lax() default {};
 
     /** The default value, or a description of it if it depends on the machine. Empty if there is no default. */
     String value() default "";

@@ -26,6 +26,16 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
     /** Defaults that depend on the machine. */
     private static final Map<String, Long> MACHINE_DEFAULTS = machineDefaults();
 
+    private static final Map<Class<?>, String> EXPECTED_BY_TYPE = Map.of(
+            boolean.class,
+            "true or false",
+            Path.class,
+            "a file",
+            InetSocketAddress.class,
+            HostPort.LISTEN_EXPECTED,
+            HostPort.class,
+            HostPort.REMOTE_EXPECTED);
+
     /** Cached, because reflection parses the annotations again on every call. */
     private static final ClassValue<List<SettingItem>> BY_SECTION = new ClassValue<>() {
         @Override
@@ -109,7 +119,10 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
             return (units == Units.SIZE ? "a size from " : units == Units.DURATION ? "a duration from " : "")
                     + setting.range();
         }
-        return type == boolean.class ? "true or false" : setting.pattern().replace("|", " or ");
+        if (setting.pattern().equals(Setting.ID)) {
+            return "1 to 32 of the characters a-z, 0-9 and '-'";
+        }
+        return EXPECTED_BY_TYPE.getOrDefault(type, setting.pattern().replace("|", " or "));
     }
 
     private Units units() {

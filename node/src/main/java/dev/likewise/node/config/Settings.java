@@ -1,5 +1,9 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.HANDSHAKE;
+import static dev.likewise.node.config.Agreement.LOCAL;
+import static dev.likewise.node.config.Agreement.VALUE;
+
 import dev.likewise.common.HostPort;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
@@ -33,17 +37,17 @@ public record Settings(
     public record NodeSettings(
             @Setting(
                     name = "cluster",
+                    agree = HANDSHAKE,
                     pattern = Setting.ID,
-                    expected = Setting.ID_EXPECTED,
                     help = "The name of the cluster. Connections from nodes of other clusters are rejected."
                             + " Cannot change once the data directory exists.")
             String cluster,
 
             @Setting(
                     name = "cell",
+                    agree = LOCAL,
                     value = "main",
                     pattern = Setting.ID,
-                    expected = Setting.ID_EXPECTED,
                     help = "The name of this node's cell. The cell map assigns a range of users to each cell;"
                             + " without a map, the node owns all users.")
             String cell,
@@ -52,6 +56,7 @@ public record Settings(
 
             @Setting(
                     name = "data",
+                    agree = LOCAL,
                     expected = "a directory",
                     help = "The directory in which this node stores all its data. It is created if it does not"
                             + " exist, and must not be shared with another node.")
@@ -59,6 +64,7 @@ public record Settings(
 
             @Setting(
                     name = "bootstrap",
+                    agree = LOCAL,
                     value = "false",
                     help = "Start a new cluster if the data directory is empty. A node with peers joins the first"
                             + " one that has data, and starts a cluster only after it has met all of them. Ignored if"
@@ -67,6 +73,7 @@ public record Settings(
 
             @Setting(
                     name = "shards",
+                    agree = HANDSHAKE,
                     value = "16",
                     range = "1 to 1024",
                     help = "The number of shards. Must be the same on all nodes, and cannot change once the data"
@@ -75,6 +82,7 @@ public record Settings(
 
             @Setting(
                     name = "spread",
+                    agree = HANDSHAKE,
                     value = "1",
                     range = "1 to 1024",
                     help = "The number of shards over which the likes of one post are distributed, at most"
@@ -84,28 +92,29 @@ public record Settings(
 
             @Setting(
                     name = "gossip",
+                    agree = LOCAL,
                     value = "127.0.0.1:9080",
-                    expected = HostPort.LISTEN_EXPECTED,
                     help = "The listen address for other nodes. Unless it is a wildcard, it is also the source"
                             + " address of outgoing connections.")
             InetSocketAddress gossip,
 
             @Setting(
                     name = "peer",
-                    expected = HostPort.REMOTE_EXPECTED,
+                    agree = LOCAL,
                     help = "The gossip address of another node. One peer is enough to discover all nodes. This"
                             + " node's own address is ignored.")
             List<HostPort> peers,
 
             @Setting(
                     name = "advertise-gossip",
-                    expected = HostPort.REMOTE_EXPECTED,
+                    agree = LOCAL,
                     help = "The address at which other nodes reach the gossip port, if it differs from the"
                             + " gossip address.")
             Optional<HostPort> advertiseGossip,
 
             @Setting(
                     name = "backup-dir",
+                    agree = LOCAL,
                     expected = "a directory",
                     help = "The directory for backups, which holds one subdirectory per backup and is created if"
                             + " it does not exist. It must be outside data, preferably on another disk. Backups are"
@@ -114,6 +123,7 @@ public record Settings(
 
             @Setting(
                     name = "disk-free-percent-min",
+                    agree = LOCAL,
                     value = "10",
                     range = "0 to 100",
                     help = "The percentage of the data directory's disk that must be free. With less, the node's"
@@ -122,6 +132,7 @@ public record Settings(
 
             @Setting(
                     name = "chaos",
+                    agree = LOCAL,
                     value = "false",
                     help = "Allow link, clock and disk faults to be injected through the admin port.")
             boolean chaos) {}
@@ -130,7 +141,7 @@ public record Settings(
     public record GossipTlsSettings(
             @Setting(
                     name = "gossip-tls-cert-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "A PEM certificate chain that starts with this node's certificate, which must have"
                             + " the URI spiffe://CLUSTER/REGION. Enables mutual TLS on all links. Requires"
                             + " gossip-tls-key-file and gossip-tls-ca-file.")
@@ -138,13 +149,13 @@ public record Settings(
 
             @Setting(
                     name = "gossip-tls-key-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "The private key of the gossip port's certificate.")
             Optional<Path> keyFile,
 
             @Setting(
                     name = "gossip-tls-ca-file",
-                    expected = "a file",
+                    agree = LOCAL,
                     help = "The PEM certificates of the CAs that sign the nodes' certificates. To rotate a CA,"
                             + " add the new one to this file on all nodes before any node uses it.")
             Optional<Path> caFile) {
@@ -172,25 +183,26 @@ public record Settings(
     public record EngineSettings(
             @Setting(
                     name = "writers",
+                    agree = LOCAL,
                     value = "half of the processors",
                     range = "1 to 256",
                     help = "The number of writer threads. Each owns some of the shards, so writers beyond the"
                             + " number of shards are not used.")
             int writers,
 
-            @Setting(name = "mailbox-writes", value = "16384", range = "2 to 1048576", fixed = true)
+            @Setting(name = "mailbox-writes", agree = LOCAL, value = "16384", range = "2 to 1048576", fixed = true)
             int mailboxWrites,
 
-            @Setting(name = "step-inputs", value = "1024", range = "1 to 1048576", fixed = true)
+            @Setting(name = "step-inputs", agree = LOCAL, value = "1024", range = "1 to 1048576", fixed = true)
             int stepInputs,
 
-            @Setting(name = "catch-up-percent", value = "30", range = "1 to 100", fixed = true)
+            @Setting(name = "catch-up-percent", agree = LOCAL, value = "30", range = "1 to 100", fixed = true)
             int catchUpPercent,
 
-            @Setting(name = "sync-backlog", value = "16", range = "1 to 1024", fixed = true)
+            @Setting(name = "sync-backlog", agree = LOCAL, value = "16", range = "1 to 1024", fixed = true)
             int syncBacklogSteps,
 
-            @Setting(name = "store-retry", value = "1s", range = "1ms to 1h", fixed = true)
+            @Setting(name = "store-retry", agree = LOCAL, value = "1s", range = "1ms to 1h", fixed = true)
             long storeRetryMillis) {}
 
     /**
@@ -221,6 +233,7 @@ public record Settings(
     public record AuditSettings(
             @Setting(
                     name = "audit-interval",
+                    agree = LOCAL,
                     value = "1d",
                     range = "0ms to 366d",
                     help = "The period in which the background audit checks every shard once, not counting the time"
@@ -229,6 +242,7 @@ public record Settings(
 
             @Setting(
                     name = "scrub-interval",
+                    agree = LOCAL,
                     value = "7d",
                     range = "1s to 366d",
                     help = "How often the node rewrites its files while they may still contain an erased user or"
@@ -239,6 +253,7 @@ public record Settings(
     public record ReplicationSettings(
             @Setting(
                     name = "acks",
+                    agree = LOCAL,
                     value = "region",
                     pattern = "region|node",
                     help = "When a write is acknowledged: region, once it is also durable on the other nodes of"
@@ -247,6 +262,7 @@ public record Settings(
 
             @Setting(
                     name = "acks-timeout",
+                    agree = LOCAL,
                     value = "250ms",
                     range = "10ms to 1min",
                     help = "How long a response waits for the other nodes of the region. After that it is sent"
@@ -255,6 +271,7 @@ public record Settings(
 
             @Setting(
                     name = "forward-timeout",
+                    agree = LOCAL,
                     value = "150ms",
                     range = "10ms to 1min",
                     help = "How long a forwarded request waits for its user's home node before it fails over to"
@@ -263,31 +280,34 @@ public record Settings(
 
             @Setting(
                     name = "max-clock-drift",
+                    agree = LOCAL,
                     value = "500ms",
                     range = "0ms to 1h",
                     help = "How far ahead of its own wall clock this node's logical clock may follow those of"
                             + " other nodes.")
             long maxClockDriftMillis,
 
-            @Setting(name = "heartbeat", value = "1s", range = "10ms to 1min", fixed = true)
+            @Setting(name = "heartbeat", agree = LOCAL, value = "1s", range = "10ms to 1min", fixed = true)
             long heartbeatMillis,
 
             @Setting(
                     name = "link-timeout",
+                    agree = LOCAL,
                     value = "5s",
                     range = "20ms to 1h",
                     help = "How long a link may receive nothing before it is closed. Must be greater than"
                             + " the heartbeat interval of 1s.")
             long linkTimeoutMillis,
 
-            @Setting(name = "relay-grace", value = "2s", range = "1ms to 1h", fixed = true)
+            @Setting(name = "relay-grace", agree = LOCAL, value = "2s", range = "1ms to 1h", fixed = true)
             long relayGraceMillis,
 
-            @Setting(name = "window-bytes", value = "512KiB", range = "1 to 64MiB", fixed = true)
+            @Setting(name = "window-bytes", agree = LOCAL, value = "512KiB", range = "1 to 64MiB", fixed = true)
             int windowBytes,
 
             @Setting(
                     name = "log-retention-bytes",
+                    agree = LOCAL,
                     value = "1GiB",
                     range = "0 to 1024GiB",
                     help = "How much of each node's delta log is retained for the change feed and for lagging"
@@ -298,6 +318,7 @@ public record Settings(
 
             @Setting(
                     name = "events-retention",
+                    agree = LOCAL,
                     value = "7d",
                     range = "0ms to 365d",
                     help = "How long a delta is retained for consumers of the change feed, unless"
@@ -306,20 +327,22 @@ public record Settings(
 
             @Setting(
                     name = "tap-age-limit",
+                    agree = VALUE,
                     value = "1d",
                     range = "0ms to 1d",
                     help = "The maximum age of a delayed tap. The tombstone of an unlike is garbage-collected"
                             + " once it is older than this and all nodes have it. Must be the same on all nodes.")
             long tapAgeLimitMillis,
 
-            @Setting(name = "purge-interval", value = "1min", range = "1ms to 1d", fixed = true)
+            @Setting(name = "purge-interval", agree = LOCAL, value = "1min", range = "1ms to 1d", fixed = true)
             long purgeMillis,
 
-            @Setting(name = "snapshot-chunk-rows", value = "1000", range = "1 to 10000", fixed = true)
+            @Setting(name = "snapshot-chunk-rows", agree = LOCAL, value = "1000", range = "1 to 10000", fixed = true)
             int snapshotChunkRows,
 
             @Setting(
                     name = "anti-entropy-interval",
+                    agree = LOCAL,
                     value = "1h",
                     range = "1ms to 7d",
                     help = "The pause between two passes in which a shard compares itself with its peers. Keep it"
@@ -369,6 +392,7 @@ public record Settings(
     public record LogSettings(
             @Setting(
                     name = "log-format",
+                    agree = LOCAL,
                     value = "text",
                     pattern = "text|json",
                     help = "The log format: text for people, or json for one object per line.")

@@ -1,9 +1,13 @@
 package dev.likewise.node.config;
 
+import static dev.likewise.node.config.Agreement.LOCAL;
+import static dev.likewise.node.config.Agreement.VALUE;
+
 /** Unique viewers and trending posts. */
 public record ViewerSettings(
         @Setting(
                 name = "views-interval",
+                agree = LOCAL,
                 value = "10s",
                 range = "10ms to 1h",
                 nodeOnly = true,
@@ -13,6 +17,7 @@ public record ViewerSettings(
 
         @Setting(
                 name = "rate-views",
+                agree = LOCAL,
                 value = "600",
                 range = "0 to 1000000",
                 nodeOnly = true,
@@ -22,14 +27,10 @@ public record ViewerSettings(
 
         @Setting(
                 name = "trending-visibility",
+                agree = VALUE,
+                lax = "everyone",
                 value = "scope",
                 pattern = "everyone|scope",
                 help = "Who may list the trending posts: everyone, or tokens with the scope trending:read."
                         + " The list reveals post ids, including those of posts that are private on your site.")
-        String trendingVisibility) {
-
-    /** Whether callers without a scope may list the trending posts. */
-    public boolean isTrendingPublic() {
-        return trendingVisibility.equals("everyone");
-    }
-}
+        String trendingVisibility) {}

@@ -10,8 +10,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
-import dev.likewise.node.config.AuthSettings;
-import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
@@ -19,8 +17,6 @@ import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
 
 /**
  * Decides whether an end user may write, based on the limits on {@linkplain NewPosts new posts} and
@@ -95,22 +91,6 @@ public final class Admission {
                 posts,
                 requester,
                 filter.checksTaps() ? () -> filter.checkTap(payload, requester, admitted) : admitted);
-    }
-
-    /**
-     * Returns the settings on which a gateway and its nodes must agree, because each of them admits some kinds of
-     * request. Only the presence of {@code filter-url} is compared, since each region may have its own filter.
-     */
-    public static SortedMap<String, String> sharedSettings(ApiSettings settings) {
-        CommentSettings comments = settings.comments();
-        SortedMap<String, String> shared = settings.relations().shared();
-        shared.putAll(Map.of(
-                "filter-url", comments.filterUrl().isPresent() ? "set" : "unset",
-                "filter-taps", comments.filterTaps(),
-                "new-post-pattern", settings.rates().newPosts().idPattern().orElse("unset"),
-                "reactions", comments.reactions()));
-        shared.put(AuthSettings.PRIVATE_READS, Boolean.toString(settings.auth().privateReads()));
-        return shared;
     }
 
     /** Returns whether likes wait for the filter hook, in which case a later unlike could overtake one. */

@@ -17,7 +17,6 @@ import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.wire.CellFrames;
-import java.util.Map;
 import java.util.concurrent.Executor;
 
 /** Executes the taps and writes that gateways send to this node. It is the counterpart of {@link RemoteTapExecutor}. */
@@ -57,11 +56,6 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
         }
         PendingWrite write = call.getBarrier() ? PendingWrite.of(tap).asBarrier() : PendingWrite.of(tap);
         return call.getRecorded() ? write.withIdempotencyRecord(result -> taps.idempotencyRecord(tap, result)) : write;
-    }
-
-    @Override
-    public Map<String, String> admissionRules() {
-        return Admission.sharedSettings(services.settings());
     }
 
     private record GatewayCallback(String keyName, ReplyChannel gateway) implements TapCallback {

@@ -31,6 +31,7 @@ public enum Notice {
             "two running nodes have the name {}",
             "Stop one once no peer is behind it, retire it, and start it with another name and an empty directory.",
             "two-nodes-have-the-same-name"),
+    SETTINGS_DIFFER(Danger.SAFE, "{} and another node differ in a setting", "", "a-setting-differs-between-nodes"),
     CELL_MISMATCH(
             Danger.UNKNOWN,
             "{} does not match the cell map of a gateway",

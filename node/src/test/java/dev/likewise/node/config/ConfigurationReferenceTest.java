@@ -71,6 +71,39 @@ class ConfigurationReferenceTest {
     }
 
     @Test
+    void settingsThatMustAgreeAreCurrent() throws IOException {
+        String rows = NodeConfig.ITEMS.values().stream()
+                .filter(item -> item.setting().agree() != Agreement.LOCAL)
+                .map(item -> "| `" + item.name() + "` | " + compared(item) + " | "
+                        + (item.setting().agree() == Agreement.HANDSHAKE ? "Rejected" : "Reported") + " | "
+                        + atGateway(item) + " |\n")
+                .collect(Collectors.joining());
+
+        GeneratedDocs.assertSection(
+                PAGE,
+                "the declarations of the settings",
+                "| Setting | What must agree | A node that differs | A gateway that differs |\n|---|---|---|---|\n"
+                        + rows);
+    }
+
+    private static String compared(SettingItem item) {
+        return switch (item.setting().agree()) {
+            case PRESENCE -> "Whether it is set";
+            case CONTENT -> "The file's content";
+            default -> "The value";
+        };
+    }
+
+    private static String atGateway(SettingItem item) {
+        if (!GatewayConfig.ITEMS.containsKey(item.name())) {
+            return "Not a gateway setting";
+        }
+        return item.setting().lax().length > 0 || item.type() == RelationDeclaration.class
+                ? "Rejected if it is less strict, otherwise reported"
+                : "Reported";
+    }
+
+    @Test
     void everySettingIsDeclaredOnceAndDocumented() {
         List<SettingItem> declared = SettingItem.of(Settings.class);
         String documented = nodeSettings();

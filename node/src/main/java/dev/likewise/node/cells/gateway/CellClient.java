@@ -14,7 +14,6 @@ import dev.likewise.replication.proto.Push;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** A gateway's client for all cells. It offers the same ports as a node's engine does. Thread-safe. */
 public final class CellClient implements Monitored, AutoCloseable {
@@ -34,13 +33,8 @@ public final class CellClient implements Monitored, AutoCloseable {
     private final Worker pauseWorker;
     private final Worker ticker;
 
-    /**
-     * @param admissionRules the values of the settings that the nodes must share, by name
-     * @throws IOException if a file that is named in the settings cannot be used
-     */
-    public CellClient(
-            GatewayConfig config, ApiSettings settings, Map<String, String> admissionRules, Supervisor supervisor)
-            throws IOException {
+    /** @throws IOException if a file that is named in the settings cannot be used */
+    public CellClient(GatewayConfig config, ApiSettings settings, Supervisor supervisor) throws IOException {
         long cacheMillis = config.cells().countCacheMillis();
         // The links need about half as much CPU time as the clients' connections.
         int linkThreads = (settings.serving().eventLoops() + 1) / 2;
@@ -50,7 +44,7 @@ public final class CellClient implements Monitored, AutoCloseable {
                 cells,
                 parts,
                 Math.max(PUSH_MILLIS_MIN, Math.min(cacheMillis, settings.live().tickMillis())));
-        view = new GatewayView(config, admissionRules, cells, supervisor);
+        view = new GatewayView(config, cells, supervisor);
         reads = new RemoteReads(cells, parts, subscriptions);
         pauses = new PauseWatch(System::nanoTime, settings.serving().pauseThresholdMillis());
         writes = new RemoteWrites(cells, parts, reads, view, pauses);
@@ -66,6 +60,7 @@ public final class CellClient implements Monitored, AutoCloseable {
             subscriptions.tick();
             view.tick();
         });
+        ticker.repeat(Duration.ofSeconds(1), cells::rereadSettings);
     }
 
     private void pushed(CellLink link, Push push) {

@@ -9,6 +9,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.config.SharedSettings;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
@@ -63,6 +64,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
 
     private final String region;
     private final ApiSettings settings;
+    private volatile SharedSettings shared;
     private final LinkPool links;
     private final CellMapTracker mapTracker;
 
@@ -96,14 +98,24 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
         this.pushes = pushes;
         region = config.region();
         this.settings = settings;
+        rereadSettings();
         links = new LinkPool(config, threads, this, supervisor);
         mapTracker = new CellMapTracker(config.urlsByCell(), links);
+    }
+
+    /** Some settings name files, whose content can change. Blocks. */
+    void rereadSettings() {
+        shared = SharedSettings.ofGateway(settings);
+    }
+
+    SharedSettings sharedSettings() {
+        return shared;
     }
 
     /** A gateway must not publish what the node protects. It may be stricter, which allows a rolling restart. */
     @Override
     public Optional<String> rejection(CellNodeStatus status) {
-        return settings.missingProtection(status.getAdmissionRulesMap())
+        return shared.stricterIn(status.getSharedSettingsMap())
                 .map(setting -> "the node keeps private what this gateway would publish (expected: " + setting
                         + " on this gateway too)");
     }

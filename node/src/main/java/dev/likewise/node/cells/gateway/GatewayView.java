@@ -48,7 +48,6 @@ final class GatewayView implements ServerView {
     private record AsOfSample(long atNanos, Instant asOf) {}
 
     private final GatewayConfig config;
-    private final Map<String, String> admissionRules;
     private final Cells cells;
     private final Supervisor supervisor;
 
@@ -61,8 +60,7 @@ final class GatewayView implements ServerView {
     private volatile long tapAgeLimitMillis;
     private volatile boolean stopping;
 
-    GatewayView(GatewayConfig config, Map<String, String> admissionRules, Cells cells, Supervisor supervisor) {
-        this.admissionRules = admissionRules;
+    GatewayView(GatewayConfig config, Cells cells, Supervisor supervisor) {
         this.supervisor = supervisor;
         this.config = config;
         this.cells = cells;
@@ -165,17 +163,14 @@ final class GatewayView implements ServerView {
                 all);
     }
 
-    /**
-     * Lists the nodes that do not have the data of their cell, and those with other admission rules. A gateway admits
-     * likes and its nodes admit comments and views, so a rule that one side lacks has a loophole.
-     */
+    /** Lists the nodes that do not have the data of their cell, and the shared settings in which a node differs. */
     private List<String> settingMismatches() {
         List<String> mismatches = new ArrayList<>();
         for (CellLink link : cells.links().all()) {
             identityIssue(link).ifPresent(issue -> mismatches.add(link.url() + ": " + issue));
             if (link.isUp()) {
-                admissionRules.forEach((setting, own) -> {
-                    String other = link.nodeState().status().getAdmissionRulesOrDefault(setting, own);
+                cells.sharedSettings().values().forEach((setting, own) -> {
+                    String other = link.nodeState().status().getSharedSettingsOrDefault(setting, own);
                     if (!other.equals(own)) {
                         mismatches.add(setting + " is " + own + " here but " + other + " at " + link.url());
                     }

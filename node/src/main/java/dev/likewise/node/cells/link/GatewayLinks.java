@@ -21,6 +21,7 @@ import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
+import dev.likewise.node.config.SharedSettings;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Caller;
@@ -29,6 +30,7 @@ import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Calls;
@@ -42,6 +44,7 @@ import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.CellFrames;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -81,6 +84,12 @@ public final class GatewayLinks implements Feature, CountWatch {
     private final NodeParts backend;
     private final Services services;
     private final GatewayCounters counters = new GatewayCounters();
+    private final Worker worker;
+
+    /** Some settings name files, whose content can change. */
+    private final Runnable rereadSettings;
+
+    private volatile SharedSettings settings;
 
     /** The links that have subscribed to anything. */
     private final List<Link> subscribers = new CopyOnWriteArrayList<>();
@@ -95,6 +104,17 @@ public final class GatewayLinks implements Feature, CountWatch {
     public GatewayLinks(NodeParts backend, Services services) {
         this.backend = backend;
         this.services = services;
+        settings = SharedSettings.ofNode(services.settings());
+        worker = services.supervisor().worker("shared-settings");
+        rereadSettings = worker.repeatOnDemand(Duration.ofSeconds(1), () -> {
+            settings = SharedSettings.ofNode(services.settings());
+            return false;
+        });
+    }
+
+    @Override
+    public void close() {
+        worker.cancel();
     }
 
     @Override
@@ -518,7 +538,8 @@ public final class GatewayLinks implements Feature, CountWatch {
                     .setAsOfMicros(ChronoUnit.MICROS.between(Instant.EPOCH, freshness.asOf()))
                     .addAllBehind(freshness.behind())
                     .putAllLagMillis(freshness.lagMillis())
-                    .putAllAdmissionRules(backend.writes().admissionRules());
+                    .putAllSharedSettings(settings.values());
+            rereadSettings.run();
             MemberTable members = view.members();
             if (!members.equals(sentMembers)) {
                 sentMembers = members;

@@ -5,7 +5,6 @@ import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.WriteCall;
 import dev.likewise.replication.replica.Fence;
-import java.util.Map;
 
 /** Executes the writes that gateways send to this node. The gateway has already admitted them. Never blocks. */
 public interface GatewayWrites {
@@ -14,9 +13,6 @@ public interface GatewayWrites {
 
     /** Submits a write directly to the engine, and replies with the engine's result. */
     void write(WriteCall call, Fence fence, ReplyChannel gateway);
-
-    /** Returns the values of the settings on which a gateway and its nodes must agree, by name. */
-    Map<String, String> admissionRules();
 
     /** A gateway that is waiting for the reply to one call. */
     interface ReplyChannel extends Requester {

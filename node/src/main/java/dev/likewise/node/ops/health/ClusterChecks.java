@@ -77,6 +77,7 @@ final class ClusterChecks {
             }
         }
         checkCells(alive);
+        checkSettings();
         issues.sort(HealthCheck.MOST_SEVERE_FIRST);
         List<NodeHealth> nodes = Stream.concat(members.active().stream(), Stream.of(self))
                 .distinct()
@@ -265,6 +266,25 @@ final class ClusterChecks {
         }
         List<String> nodes = alive.stream().map(ReplicaId::fullName).toList();
         unserved.forEach(cell -> issues.add(Alert.cellNotServed(nodes, cell)));
+    }
+
+    /** Reports each shared setting that has several values, with the nodes that have each. */
+    private void checkSettings() {
+        Map<String, Map<String, List<String>>> nodesByValue = new TreeMap<>();
+        reports.forEach((node, report) -> report.settings()
+                .forEach((name, value) -> nodesByValue
+                        .computeIfAbsent(name, first -> new TreeMap<>())
+                        .computeIfAbsent(value, first -> new ArrayList<>())
+                        .add(node.fullName())));
+        nodesByValue.forEach((name, values) -> {
+            if (values.size() > 1) {
+                String found = values.entrySet().stream()
+                        .map(each -> each.getKey() + " on " + String.join(", ", each.getValue()))
+                        .collect(Collectors.joining(" but "));
+                String advice = name + " is " + found + ". Make it the same on all nodes and gateways.";
+                issues.add(Notice.SETTINGS_DIFFER.issue(self.fullName(), advice, List.of()));
+            }
+        });
     }
 
     /** A connected peer without a report could have any issue, so the cluster must not be reported as healthy. */

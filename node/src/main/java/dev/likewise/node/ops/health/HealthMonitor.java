@@ -5,6 +5,7 @@ import static dev.likewise.node.telemetry.Formats.quoted;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.config.SharedSettings;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.telemetry.Formats;
@@ -95,7 +96,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.clock = clock;
         Machine unknown = machine("");
         HealthIssue starting = Notice.STARTING.issue(unknown.node(), List.of());
-        publish(new HealthReport(unknown, List.of(), List.of(starting), false));
+        publish(new HealthReport(unknown, List.of(), List.of(starting), false, Map.of()));
     }
 
     /**
@@ -182,7 +183,11 @@ public final class HealthMonitor implements AutoCloseable {
         HealthCheck check = new HealthCheck(machine, config.data(), samples, clock.instant());
         components.checkHealth(check);
         publish(new HealthReport(
-                machine, links.linked(), check.issues(), engine.readRejection().isEmpty()));
+                machine,
+                links.linked(),
+                check.issues(),
+                engine.readRejection().isEmpty(),
+                SharedSettings.ofNode(config.settings()).values()));
         warnings = check.warnings();
         if (logs) {
             warnings.stream().filter(throttle::shouldLog).forEach(LOG::warn);
@@ -213,7 +218,8 @@ public final class HealthMonitor implements AutoCloseable {
         HealthCheck check = new HealthCheck(machine, config.data(), new MetricSamples(), clock.instant());
         supervisor.checkHealth(check);
         check.raise(stuck);
-        HealthReport report = new HealthReport(machine, links.linked(), check.issues(), false);
+        HealthReport report = new HealthReport(
+                machine, links.linked(), check.issues(), false, last.report().settings());
         return new Evaluation(last.ticks(), report, report.json());
     }
 
@@ -240,7 +246,9 @@ public final class HealthMonitor implements AutoCloseable {
         List<PeerStatus> peers = links.status();
         HealthReport own = current().report();
         Map<ReplicaId, HealthReport> reports = peerReports();
-        reports.put(engine.self(), new HealthReport(own.machine(), links.linked(), own.issues(), own.serving()));
+        reports.put(
+                engine.self(),
+                new HealthReport(own.machine(), links.linked(), own.issues(), own.serving(), own.settings()));
         Map<ReplicaId, Machine> known = new HashMap<>(machines);
         reports.forEach((replica, report) -> known.put(replica, report.machine()));
         return new ClusterChecks(engine.self(), engine.members(), peers, links.standing(), reports, known).evaluate();

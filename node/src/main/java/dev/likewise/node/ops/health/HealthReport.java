@@ -6,6 +6,7 @@ import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Machine;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,8 +16,10 @@ import java.util.Optional;
  * @param linked the replicas whose links are up
  * @param issues the issues that only this node can detect, most severe first
  * @param serving whether the node has a complete copy of the data, and serves reads from it
+ * @param settings see {@link dev.likewise.node.config.SharedSettings}
  */
-record HealthReport(Machine machine, List<String> linked, List<HealthIssue> issues, boolean serving) {
+record HealthReport(
+        Machine machine, List<String> linked, List<HealthIssue> issues, boolean serving, Map<String, String> settings) {
     /** A node drops its least severe issues to stay within this length. Peers ignore a longer report. */
     static final int CHARS_MAX = 32_768;
 
@@ -36,6 +39,6 @@ record HealthReport(Machine machine, List<String> linked, List<HealthIssue> issu
         String json = Json.text(this);
         return json.length() <= CHARS_MAX || issues.isEmpty()
                 ? json
-                : new HealthReport(machine, linked, issues.subList(0, issues.size() - 1), serving).json();
+                : new HealthReport(machine, linked, issues.subList(0, issues.size() - 1), serving, settings).json();
     }
 }

@@ -13,7 +13,6 @@ import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ class CellSubscriptionsTest implements CountWatch {
             Gateway other = cells.gateway("us");
             GatewayConfig config = cells.config("us");
             // The client is not started, so its subscriptions never get a tick.
-            try (CellClient client = new CellClient(config, config.api(), Map.of(), new Supervisor())) {
+            try (CellClient client = new CellClient(config, config.api(), new Supervisor())) {
                 await().until(() -> {
                     client.cells().mapTracker().tick();
                     return client.view().notReady().isEmpty();

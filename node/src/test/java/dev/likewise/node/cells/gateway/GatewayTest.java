@@ -423,12 +423,12 @@ class GatewayTest {
         Map<String, String> settings = privateReads();
         cells.cell("a", config -> config.with(settings), "us");
         Gateway same = cells.gateway(cells.config("us").with(settings));
-        Gateway lax = cells.start(cells.config("us"));
+        Gateway lax = cells.start(cells.config("us").with(settings).with("private-reads", "false"));
 
         assertThat(same.status().isHealthy()).isTrue();
         Awaitility.await()
-                .untilAsserted(() ->
-                        assertThat(lax.status().toString()).contains("expected: private-reads on this gateway too"));
+                .untilAsserted(() -> assertThat(lax.status().toString())
+                        .contains("expected: private-reads true on this gateway too"));
         try (RawClient client = new RawClient(lax.http().httpAddress())) {
             assertThat(client.request("GET", "/v1/posts/p/likes").response().status())
                     .isEqualTo(503);
@@ -438,7 +438,7 @@ class GatewayTest {
     @Test
     void gatewayCanEnablePrivateReadsBeforeItsNodes() throws Exception {
         Map<String, String> settings = privateReads();
-        cells.cell("a", "us");
+        cells.cell("a", config -> config.with(settings).with("private-reads", "false"), "us");
 
         Gateway ready = cells.gateway(cells.config("us").with(settings));
 

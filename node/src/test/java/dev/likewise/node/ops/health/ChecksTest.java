@@ -134,7 +134,7 @@ class ChecksTest {
 
     private static HealthReport report(ReplicaId of, List<HealthIssue> issues, ReplicaId... linked) {
         return new HealthReport(
-                machine(of), Stream.of(linked).map(ReplicaId::toString).toList(), issues, true);
+                machine(of), Stream.of(linked).map(ReplicaId::toString).toList(), issues, true, Map.of());
     }
 
     private static Health evaluate(MemberTable members, Map<ReplicaId, HealthReport> reports) {
@@ -246,8 +246,8 @@ class ChecksTest {
     void dataIsCalledSafeOnlyIfAMemberServesACompleteCopy() {
         samples.add(0, List.of());
         List<HealthIssue> joining = notWritable("JOINING");
-        HealthReport us = new HealthReport(machine(US), List.of(EU.toString()), joining, false);
-        HealthReport eu = new HealthReport(machine(EU), List.of(US.toString()), joining, false);
+        HealthReport us = new HealthReport(machine(US), List.of(EU.toString()), joining, false, Map.of());
+        HealthReport eu = new HealthReport(machine(EU), List.of(US.toString()), joining, false, Map.of());
 
         assertThat(evaluate(members(US, EU), Map.of(US, us, EU, eu)).data())
                 .endsWith("no member is known to serve a complete copy.");

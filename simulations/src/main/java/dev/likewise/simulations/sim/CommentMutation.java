@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.replica.StepOutcome;
@@ -12,7 +13,7 @@ import dev.likewise.replication.store.ElementRow;
 import java.util.List;
 import java.util.Optional;
 
-/** Mutations of moderation, and of what each node derives from a comment (ADR 0049). */
+/** Mutations of moderation, of blocks, and of what each node derives from a comment (ADR 0049). */
 enum CommentMutation implements Mutation {
     /** A verdict applies to whatever text the comment has. */
     VERDICT_IGNORES_VERSION(Detector.scenario("verdict-on-an-edited-comment")) {
@@ -74,6 +75,20 @@ enum CommentMutation implements Mutation {
         @Override
         public Optional<String> mention(Optional<String> correct, Optional<String> whenWritten) {
             return whenWritten;
+        }
+    },
+    /** A follow that has got past a block is never removed. */
+    BLOCKED_FOLLOW_KEPT(Detector.scenario("blocks-and-follows-across-partitions")) {
+        @Override
+        public HybridTimestamp blocksKnownUntil(HybridTimestamp asOf, HybridTimestamp now) {
+            return HybridTimestamp.ZERO;
+        }
+    },
+    /** A node removes a follow for a block whose end it has not received yet. */
+    UNBLOCK_NOT_AWAITED(Detector.scenario("blocks-and-follows-across-partitions")) {
+        @Override
+        public HybridTimestamp blocksKnownUntil(HybridTimestamp asOf, HybridTimestamp now) {
+            return now;
         }
     };
 

@@ -161,6 +161,11 @@ interface Mutation {
         return correct;
     }
 
+    /** Returns the time up to which a node believes that it has all blocks, when it removes a blocked follower. */
+    default HybridTimestamp blocksKnownUntil(HybridTimestamp asOf, HybridTimestamp now) {
+        return asOf;
+    }
+
     /** A page of the change feed. */
     default ChangeBatch changes(ClusterReader reader, ClusterPosition after, int limit) {
         return reader.page(after, limit);

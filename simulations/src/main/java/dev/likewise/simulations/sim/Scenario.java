@@ -31,6 +31,7 @@ record Scenario(String name, String description, Supplier<Scenarios> group, Cons
             FeedScenarios::new,
             ErasureScenarios::new,
             DiscussionScenarios::new,
+            BlockScenarios::new,
             RegionScenarios::new,
             CommentScenarios::new,
             CellPeerScenarios::new,

@@ -117,6 +117,7 @@ class DevCellsTest {
     @Test
     void aFurtherGatewayLearnsTheOtherCellFromTheMap() {
         String[] gateway = ("gateway --region eu --http 127.0.0.1:0 --admin 127.0.0.1:0 --drain-notice 0ms --json"
+                        + " --auth none,visitor --visitor-key-file " + data.resolve("visitor.key")
                         + " --cell-url a=" + admin("a-eu-1") + " --cell-url a=http://127.0.0.1:9")
                 .split(" ");
         try (RunningCommand running = new RunningCommand(gateway)) {

@@ -157,11 +157,12 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
     private boolean removeBlocked() throws InterruptedException {
         HybridTimestamp asOf = services.view().freshness().asOfTimestamp();
         Writes writes = services.writes().delegate();
-        for (Map.Entry<RegisterKey, HybridTimestamp> due : rechecks.entrySet()) {
-            RegisterKey key = due.getKey();
-            if (due.getValue().compareTo(asOf) > 0
-                    || !rechecks.remove(key, due.getValue())
-                    || !writes.range().contains(key)) {
+        List<RegisterKey> due = rechecks.keySet().stream()
+                .filter(key -> rechecks.get(key).compareTo(asOf) <= 0)
+                .toList();
+        for (RegisterKey key : due) {
+            rechecks.remove(key);
+            if (!writes.range().contains(key)) {
                 continue;
             }
             try {

@@ -138,7 +138,7 @@ class DelayedTapOrderTest {
             Collections.shuffle(order, random);
             for (int i : order) {
                 String action = (i + user) % 2 == 0 ? "like" : "unlike";
-                long time = now - 6_000 + 300 * i;
+                long time = now - 6_000 + 300L * i;
                 String fields = "\"post\":\"p%s\",\"tapped_at\":%s}".formatted(user, time);
                 switch (random.nextInt(3)) {
                     case 0 -> batch("{\"user\":\"u%s\",\"action\":\"%s\",%s".formatted(user, action, fields));

@@ -92,8 +92,7 @@ public record Tap(String post, boolean liked, Optional<String> reaction, Optiona
 
     /** Returns the time in milliseconds since 1970, with three decimal places. */
     Optional<BigDecimal> epochMillis() {
-        return time.map(
-                at -> BigDecimal.valueOf(at.toEpochMilli()).add(BigDecimal.valueOf(at.getNano() / 1_000 % 1_000, 3)));
+        return time.map(at -> BigDecimal.valueOf(at.getEpochSecond() * 1_000_000 + at.getNano() / 1_000, 3));
     }
 
     /** A tap in a batch. */

@@ -213,7 +213,7 @@ class RetryTest {
         release.complete(null);
         waiting.join();
 
-        assertThat(Double.parseDouble(headers("Likewise-Tap-Time").get(1))).isLessThan(called + 2);
+        assertThat(Double.parseDouble(headers("Likewise-Tap-Time").get(1))).isLessThan(called + 2.0);
     }
 
     @Test

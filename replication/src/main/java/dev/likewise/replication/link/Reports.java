@@ -9,6 +9,7 @@ import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.OriginTime;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.Now;
@@ -19,7 +20,9 @@ import dev.likewise.replication.wire.CellFrames;
 import dev.likewise.replication.wire.Frames;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -126,7 +129,24 @@ final class Reports {
                     .addAllForks(Frames.tips(view.forks()))
                     .addAllForwardsTo(
                             view.forwardsTo().stream().map(ReplicaId::toString).toList())
+                    .addAllReceivedUntil(newOrLowered(known == null ? Map.of() : known.receivedUntil(), view))
                     .build());
+        }
+
+        /** Repeating watermarks as they advance would make the traffic grow with the cube of the number of nodes. */
+        private static List<OriginTime> newOrLowered(Map<ReplicaId, HybridTimestamp> known, ShardView view) {
+            return view.receivedUntil().entrySet().stream()
+                    .filter(entry -> {
+                        HybridTimestamp before = known.getOrDefault(entry.getKey(), HybridTimestamp.ZERO);
+                        return before.equals(HybridTimestamp.ZERO)
+                                || entry.getValue().compareTo(before) < 0;
+                    })
+                    .sorted(Map.Entry.comparingByKey())
+                    .map(entry -> OriginTime.newBuilder()
+                            .setOrigin(entry.getKey().toString())
+                            .setUntil(entry.getValue().packed())
+                            .build())
+                    .toList();
         }
 
         private static VersionVector changed(VersionVector known, VersionVector current) {
@@ -228,6 +248,10 @@ final class Reports {
         }
 
         private PeerView updated(PeerView known, ShardReport report) {
+            Map<ReplicaId, HybridTimestamp> receivedUntil = new HashMap<>(known.receivedUntil());
+            for (OriginTime time : report.getReceivedUntilList()) {
+                receivedUntil.put(ReplicaId.parse(time.getOrigin()), new HybridTimestamp(time.getUntil()));
+            }
             return new PeerView(
                     overwritten(known.applied(), Frames.vector(report.getAppliedList())),
                     overwritten(known.purged(), Frames.vector(report.getPurgedList())),
@@ -237,7 +261,8 @@ final class Reports {
                     Frames.tips(report.getForksList()),
                     retired,
                     allPeersContacted,
-                    report.getForwardsToList().stream().map(ReplicaId::parse).collect(Collectors.toSet()));
+                    report.getForwardsToList().stream().map(ReplicaId::parse).collect(Collectors.toSet()),
+                    receivedUntil);
         }
 
         /** Overwrites instead of merging, because the peer's latest position is authoritative even if it went back. */

@@ -1,6 +1,5 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import java.util.Map;
@@ -8,9 +7,6 @@ import java.util.TreeMap;
 
 /** This shard's state for one peer: its last report, what it has acknowledged, and which deltas are in flight to it. */
 final class PeerState {
-    /** A peer's guarantee that all its writes up to this time are in its log up to this sequence number. */
-    private record Watermark(long seq, HybridTimestamp until) {}
-
     final ReplicaId peer;
 
     /** Whether the peer is in the local region. */
@@ -32,8 +28,6 @@ final class PeerState {
     private boolean up;
     private PeerView view = PeerView.NOTHING;
     private VersionVector acked = VersionVector.EMPTY;
-    private Watermark pendingWatermark;
-    private HybridTimestamp receivedUntil;
     private SendWindow own;
     private long trimmedSentAt;
     private boolean trimmedSent;
@@ -93,53 +87,6 @@ final class PeerState {
         acked = VersionVector.merge(acked, applied);
         own.ack(ackedSeq(), ticks);
         forwarded.forEach((origin, window) -> window.ack(acked.seq(origin), ticks));
-    }
-
-    /**
-     * Records the watermark of the last report, which takes effect once its delta is applied here. An older pending
-     * watermark is kept, because under load the newest one would always be ahead of the applied deltas.
-     *
-     * @param appliedSeq the peer's last delta that is applied here
-     */
-    void recordWatermark(long appliedSeq, Now now) {
-        Watermark latest = new Watermark(view.applied().seq(peer), view.includedUntil());
-        if (receivedUntil != null && receivedUntil.micros() > now.wallMicros()) {
-            // The peer's clock was ahead, and may have been corrected.
-            limitWatermark(latest.until());
-        }
-        if (latest.seq() <= appliedSeq) {
-            advanceTo(latest);
-        } else if (pendingWatermark == null) {
-            pendingWatermark = latest;
-        }
-    }
-
-    /** Records that the peer's own deltas are applied here up to this sequence number. */
-    void applied(long seq) {
-        if (pendingWatermark != null && pendingWatermark.seq() <= seq) {
-            advanceTo(pendingWatermark);
-            pendingWatermark = null;
-        }
-    }
-
-    /** Lowers a watermark from a fast clock, which would otherwise cover writes that the peer has yet to accept. */
-    void limitWatermark(HybridTimestamp limit) {
-        if (receivedUntil != null) {
-            receivedUntil = HybridTimestamp.min(receivedUntil, limit);
-        }
-        if (pendingWatermark != null) {
-            pendingWatermark =
-                    new Watermark(pendingWatermark.seq(), HybridTimestamp.min(pendingWatermark.until(), limit));
-        }
-    }
-
-    private void advanceTo(Watermark reached) {
-        receivedUntil = receivedUntil == null ? reached.until() : HybridTimestamp.max(receivedUntil, reached.until());
-    }
-
-    /** Returns the time up to which all writes of the peer are applied here, or {@code null} if it is unknown. */
-    HybridTimestamp receivedUntil() {
-        return receivedUntil;
     }
 
     /** The window of the local log. */

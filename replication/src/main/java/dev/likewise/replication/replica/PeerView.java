@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ForkTips;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -20,6 +21,7 @@ import java.util.Set;
  * @param allPeersContacted whether the peer has contacted all its configured peers, in which case it has also reported
  *     their members
  * @param forwardsTo the siblings to which the peer forwards the deltas of other regions
+ * @param receivedUntil for other origins, a time up to which {@code applied} covers all their writes
  */
 public record PeerView(
         VersionVector applied,
@@ -30,18 +32,11 @@ public record PeerView(
         ForkTips forks,
         Set<ReplicaId> retired,
         boolean allPeersContacted,
-        Set<ReplicaId> forwardsTo) {
+        Set<ReplicaId> forwardsTo,
+        Map<ReplicaId, HybridTimestamp> receivedUntil) {
     /** The view before the first report. */
-    public static final PeerView NOTHING = new PeerView(
-            VersionVector.EMPTY,
-            VersionVector.EMPTY,
-            HybridTimestamp.ZERO,
-            false,
-            VersionVector.EMPTY,
-            ForkTips.NONE,
-            Set.of(),
-            false,
-            Set.of());
+    public static final PeerView NOTHING =
+            new PeerView(VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, false, Set.of(), false);
 
     /** A peer that is not pending, knows no retired replica, and has contacted all its peers. */
     public PeerView(VersionVector applied, VersionVector purged, HybridTimestamp includedUntil) {
@@ -65,12 +60,14 @@ public record PeerView(
                 ForkTips.NONE,
                 retired,
                 allPeersContacted,
-                Set.of());
+                Set.of(),
+                Map.of());
     }
 
     public PeerView {
         retired = Set.copyOf(retired);
         forwardsTo = Set.copyOf(forwardsTo);
+        receivedUntil = Map.copyOf(receivedUntil);
     }
 
     /** Returns a copy with the peer's updated membership information. */
@@ -84,7 +81,8 @@ public record PeerView(
                 forks,
                 nowRetired,
                 nowAllPeersContacted,
-                forwardsTo);
+                forwardsTo,
+                receivedUntil);
     }
 
     /** Whether the peer is new and accepts only a snapshot. */

@@ -30,6 +30,8 @@ final class Peers {
 
     private record Pull(ReplicaId peer, ReplicaId origin) {}
 
+    final Watermarks watermarks;
+
     private final ReplicaId self;
     private final ReplicaSettings settings;
     private final ShardReader store;
@@ -53,6 +55,7 @@ final class Peers {
         this.settings = settings;
         this.store = store;
         this.rules = rules;
+        this.watermarks = new Watermarks(self, rules, store.state().receivedUntil());
         this.bridgeheads = new Bridgeheads(shard, rules);
         this.lane = new CountLaneSender(self, settings, store);
         this.puller = new GapPuller(self, settings.relayGraceMillis());
@@ -93,17 +96,6 @@ final class Peers {
         return farthest;
     }
 
-    /** Returns, for each peer, the time up to which all its writes are applied here. */
-    Map<ReplicaId, HybridTimestamp> receivedUntil() {
-        Map<ReplicaId, HybridTimestamp> receivedUntil = new HashMap<>();
-        for (PeerState peer : peers.values()) {
-            if (peer.receivedUntil() != null) {
-                receivedUntil.put(peer.peer, peer.receivedUntil());
-            }
-        }
-        return receivedUntil;
-    }
-
     /** Returns what each peer has applied. */
     Map<ReplicaId, ShardView.PeerProgress> progress() {
         if (peers.isEmpty()) {
@@ -125,7 +117,7 @@ final class Peers {
     void up(StepState step, ReplicaId id, PeerView view) {
         PeerState peer = of(id);
         peer.up(view);
-        peer.recordWatermark(step.applied.seq(id), step.now);
+        watermarks.report(step, id, view);
         lane.up(peer, step.applied.seq(self));
     }
 
@@ -134,11 +126,21 @@ final class Peers {
         PeerState peer = peers.get(id);
         if (peer != null) {
             peer.down();
-            peer.limitWatermark(now);
+            watermarks.limit(id, now);
             if (peer.lane != null) {
                 peer.lane.down();
             }
         }
+    }
+
+    /**
+     * Discards the watermarks that the corrected local clock shows to be wrong, unless the origin can replace them.
+     *
+     * @param now the latest time that a correct clock can show
+     */
+    void clockReset(HybridTimestamp now) {
+        watermarks.discardAfter(
+                now, origin -> peers.containsKey(origin) && peers.get(origin).isUp());
     }
 
     /** Stops sending to a retired peer. */
@@ -153,7 +155,7 @@ final class Peers {
     void report(StepState step, ReplicaId id, PeerView view) {
         PeerState peer = of(id);
         peer.report(view, step.now.ticks());
-        peer.recordWatermark(step.applied.seq(id), step.now);
+        watermarks.report(step, id, view);
         lane.peerResponded(peer);
     }
 
@@ -168,7 +170,7 @@ final class Peers {
         ackDue(from, origin);
         if (anyNew) {
             puller.delivered(origin, from, step.now.ticks());
-            applied(step, origin);
+            watermarks.applied(step, origin);
             if (rules.forwardsToSiblings(!from.isSiblingOf(self) && !origin.isSiblingOf(self))) {
                 receivedCrossRegion.put(origin, step.applied.seq(origin));
             }
@@ -179,17 +181,10 @@ final class Peers {
         acksDue.computeIfAbsent(peer, first -> new TreeSet<>()).add(origin);
     }
 
-    private void applied(StepState step, ReplicaId origin) {
-        PeerState peer = peers.get(origin);
-        if (peer != null) {
-            peer.applied(step.applied.seq(origin));
-        }
-    }
-
     /** Sends an acknowledgment to all peers after a snapshot has advanced the applied vector. */
     void snapshotMerged(StepState step, VersionVector to) {
         to.asMap().keySet().forEach(origin -> {
-            applied(step, origin);
+            watermarks.applied(step, origin);
             connected().forEach(peer -> ackDue(peer.peer, origin));
         });
     }

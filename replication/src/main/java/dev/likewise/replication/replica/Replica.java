@@ -159,7 +159,7 @@ public final class Replica implements Stepper {
                 state.purged(),
                 state.horizon(),
                 includedUntil,
-                peers.receivedUntil(),
+                peers.watermarks.reached(),
                 Math.max(0, log.end().seq() - peers.farthestAckedSeq()),
                 isPending(),
                 purging.gauges(),
@@ -195,6 +195,7 @@ public final class Replica implements Stepper {
         StepState step = new StepState(now, state, members, store);
         if (WriteApplier.isPlausible(now.wallMicros()) && rules.resetsClock(clock.isFarAhead(now.wallMicros()))) {
             clock.reset(now.wallMicros());
+            peers.clockReset(clock.limit(now.wallMicros()));
         }
         if (isScanDue(step) && inputs.stream().anyMatch(Input.Proceed.class::isInstance)) {
             advanceScan(step);
@@ -358,7 +359,8 @@ public final class Replica implements Stepper {
         // With an implausible wall clock, taps are rejected and the clock does not advance.
         boolean moves = WriteApplier.isPlausible(wallMicros) && clock.latest().packed() < Long.MAX_VALUE;
         includedUntil = moves ? clock.now(wallMicros) : clock.latest();
-        state = step.nextState(HybridTimestamp.max(state.clock(), includedUntil))
+        HybridTimestamp highWater = HybridTimestamp.max(state.clock(), includedUntil);
+        state = step.nextState(highWater, peers.watermarks.toStore(members, includedUntil))
                 .withForks(forks.tips(), forks.unproven())
                 .withPass(pass.state());
         return Optional.of(new Commit(

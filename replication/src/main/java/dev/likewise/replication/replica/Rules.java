@@ -56,6 +56,23 @@ class Rules {
         return stated;
     }
 
+    // Watermarks
+
+    /** Returns the delta that must be applied before a watermark that a third replica has passed on takes effect. */
+    long relayedSeq(long appliedByRelay) {
+        return appliedByRelay;
+    }
+
+    /** Whether a watermark survives a reset of the local clock. A future one would cover taps that are yet to come. */
+    boolean keepsWatermark(boolean future) {
+        return !future;
+    }
+
+    /** Whether a commit stores an origin's watermark. */
+    boolean storesWatermark(boolean retired) {
+        return !retired;
+    }
+
     // Remote registers, deltas and counter entries
 
     /** Whether a register from another replica replaces the local one. */

@@ -275,11 +275,20 @@ final class StepState {
     }
 
     /** Returns the shard's new state, including everything that the step has purged and derived. */
-    ShardState nextState(HybridTimestamp clock) {
-        return state.with(applied, clock)
-                .withPurged(purged, horizon)
-                .withDerived(derived)
-                .withHeld(held);
+    ShardState nextState(HybridTimestamp clock, Map<ReplicaId, HybridTimestamp> receivedUntil) {
+        Set<ReplicaId> allDerived = new TreeSet<>(state.derived());
+        allDerived.addAll(derived);
+        return new ShardState(
+                applied,
+                VersionVector.merge(state.purged(), purged),
+                HybridTimestamp.max(state.horizon(), horizon),
+                clock,
+                allDerived,
+                state.forks(),
+                state.unproven(),
+                held,
+                state.pass(),
+                receivedUntil);
     }
 
     /** Returns the PN-counter of each changed subject. */

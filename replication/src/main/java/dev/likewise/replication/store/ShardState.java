@@ -7,6 +7,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
  *     be on an unknown branch
  * @param held the {@linkplain CellState#held held users} as of the last completed drop of moved registers
  * @param pass the progress of anti-entropy
+ * @param receivedUntil for other origins, a time up to which {@code applied} covers all their writes
  */
 public record ShardState(
         VersionVector applied,
@@ -35,7 +37,8 @@ public record ShardState(
         ForkTips forks,
         ForkTips unproven,
         UserRange held,
-        Pass pass) {
+        Pass pass,
+        Map<ReplicaId, HybridTimestamp> receivedUntil) {
     /**
      * How far anti-entropy has compared the shard with its peers.
      *
@@ -65,52 +68,45 @@ public record ShardState(
             HybridTimestamp horizon,
             HybridTimestamp clock,
             Set<ReplicaId> derived) {
-        this(applied, purged, horizon, clock, derived, ForkTips.NONE, ForkTips.NONE, UserRange.ALL, Pass.NONE);
+        this(
+                applied,
+                purged,
+                horizon,
+                clock,
+                derived,
+                ForkTips.NONE,
+                ForkTips.NONE,
+                UserRange.ALL,
+                Pass.NONE,
+                Map.of());
     }
 
     public ShardState {
         derived = derived.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(derived));
+        receivedUntil = Map.copyOf(receivedUntil);
     }
 
     /** A copy with another applied vector and clock. */
     public ShardState with(VersionVector newApplied, HybridTimestamp newClock) {
-        return new ShardState(newApplied, purged, horizon, newClock, derived, forks, unproven, held, pass);
+        return new ShardState(
+                newApplied, purged, horizon, newClock, derived, forks, unproven, held, pass, receivedUntil);
     }
 
     /** A copy with the purged vector and the horizon advanced. Both are monotonic. */
-    public ShardState withPurged(VersionVector morePurged, HybridTimestamp higherHorizon) {
-        return new ShardState(
-                applied,
-                VersionVector.merge(purged, morePurged),
-                HybridTimestamp.max(horizon, higherHorizon),
-                clock,
-                derived,
-                forks,
-                unproven,
-                held,
-                pass);
-    }
-
-    /** A copy with more replicas in {@code derived}. */
-    public ShardState withDerived(Set<ReplicaId> more) {
-        Set<ReplicaId> all = new TreeSet<>(derived);
-        all.addAll(more);
-        return new ShardState(applied, purged, horizon, clock, all, forks, unproven, held, pass);
+    public ShardState withPurged(VersionVector more, HybridTimestamp higher) {
+        VersionVector all = VersionVector.merge(purged, more);
+        HybridTimestamp latest = HybridTimestamp.max(horizon, higher);
+        return new ShardState(applied, all, latest, clock, derived, forks, unproven, held, pass, receivedUntil);
     }
 
     /** A copy with tips added and the unproven positions replaced. */
     public ShardState withForks(ForkTips more, ForkTips nowUnproven) {
-        return new ShardState(
-                applied, purged, horizon, clock, derived, ForkTips.merge(forks, more), nowUnproven, held, pass);
-    }
-
-    /** A copy with other held users. */
-    public ShardState withHeld(UserRange range) {
-        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, range, pass);
+        ForkTips all = ForkTips.merge(forks, more);
+        return new ShardState(applied, purged, horizon, clock, derived, all, nowUnproven, held, pass, receivedUntil);
     }
 
     /** A copy with other progress of anti-entropy. */
     public ShardState withPass(Pass progress) {
-        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held, progress);
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held, progress, receivedUntil);
     }
 }

@@ -64,6 +64,29 @@ class ReportsTest {
     }
 
     @Test
+    void watermarkIsPassedOnOnceAndAgainIfItFalls() {
+        assertThat(passOn(5_000)).isEqualTo(5_000);
+        assertThat(passOn(9_000)).isEqualTo(5_000);
+        assertThat(passOn(1_000)).isEqualTo(1_000);
+    }
+
+    /** Reports a watermark of another origin, and returns the one that the reader has afterward. */
+    private long passOn(long micros) {
+        ShardView view = new ShardView(
+                0,
+                VersionVector.EMPTY,
+                VersionVector.EMPTY,
+                HybridTimestamp.ZERO,
+                HybridTimestamp.ZERO,
+                Map.of(B, HybridTimestamp.ofMicros(micros)),
+                0);
+        ReportFrame report = write(MemberTable.EMPTY, List.of(view));
+        reader.apply(report, 1);
+        writer.seen(report.getNumber());
+        return reader.view(0).receivedUntil().get(B).micros();
+    }
+
+    @Test
     void firstReportIsCompleteAndLaterOnesAreIncremental() {
         MemberTable members = MemberTable.EMPTY.with(B, ClusterMember.UNKNOWN);
         ReportFrame first = write(members, views());

@@ -14,6 +14,7 @@ import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.replication.wire.SnapshotHeads;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,8 @@ class ForkDetectorTest {
                 forks,
                 Set.of(),
                 true,
-                Set.of());
+                Set.of(),
+                Map.of());
     }
 
     private static List<ReplicaFault.Kind> kinds(StepOutcome outcome) {

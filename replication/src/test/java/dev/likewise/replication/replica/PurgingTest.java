@@ -15,6 +15,7 @@ import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import dev.likewise.replication.store.ForkTips;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -253,7 +254,8 @@ class PurgingTest {
                 branch,
                 Set.of(C),
                 true,
-                Set.of());
+                Set.of(),
+                Map.of());
 
         assertThat(tombstonesAfterReport(forked, 10)).isOne();
     }

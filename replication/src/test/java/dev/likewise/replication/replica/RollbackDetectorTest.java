@@ -9,6 +9,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.wire.Message;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,8 @@ class RollbackDetectorTest {
                         ForkTips.NONE,
                         Set.of(),
                         true,
-                        Set.of()));
+                        Set.of(),
+                        Map.of()));
     }
 
     @Test

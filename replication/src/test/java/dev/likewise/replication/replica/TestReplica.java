@@ -155,7 +155,8 @@ final class TestReplica {
                 ForkTips.NONE,
                 store.members().retired(),
                 hasMetAll,
-                view.forwardsTo());
+                view.forwardsTo(),
+                view.receivedUntil());
     }
 
     ShardReader reader() {

@@ -11,6 +11,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,7 +191,12 @@ abstract class CounterEntryAndLogConformance extends ElementIndexConformance {
                 VersionVector.of(Map.of(B, new LogPosition(7, 0), C, new LogPosition(8, 0))),
                 new HybridTimestamp(Long.MAX_VALUE - 1),
                 new HybridTimestamp(Long.MAX_VALUE),
-                Set.of(C, A));
+                Set.of(C, A),
+                ForkTips.NONE,
+                ForkTips.NONE,
+                UserRange.ALL,
+                ShardState.Pass.NONE,
+                Map.of(B, new HybridTimestamp(7), C, HybridTimestamp.ZERO));
         draft(1).state(s -> full).commit();
         assertThat(store.shard(1).state()).isEqualTo(full);
         assertThat(store.shard(0).state()).isEqualTo(ShardState.EMPTY);

@@ -52,6 +52,27 @@ public enum BrokenRule {
             return false;
         }
     }),
+    /** A restart forgets how fresh the data is. */
+    WATERMARKS_NOT_STORED(new Rules() {
+        @Override
+        boolean storesWatermark(boolean retired) {
+            return false;
+        }
+    }),
+    /** A watermark that was stored while the clocks were ahead outlives their correction. */
+    FUTURE_WATERMARK_KEPT(new Rules() {
+        @Override
+        boolean keepsWatermark(boolean future) {
+            return true;
+        }
+    }),
+    /** A watermark that a third replica passes on takes effect before its deltas have arrived. */
+    RELAYED_WATERMARK_TRUSTED(new Rules() {
+        @Override
+        long relayedSeq(long appliedByRelay) {
+            return 0;
+        }
+    }),
     GAP_SKIPPED(new Rules() {
         @Override
         boolean isNext(LogPosition applied, long seq) {

@@ -41,6 +41,7 @@ final class Attempt extends Input.LocalWrite {
     private IdempotencyRecord replayed;
     private WriteResult result;
     private Durability durability = Durability.NODE;
+    private HybridTimestamp acceptedAt;
     private boolean afterSetback;
     private long seq;
 
@@ -152,9 +153,13 @@ final class Attempt extends Input.LocalWrite {
         return result;
     }
 
-    /** @param setBackFrom the highest time from which the node's wall clock has been set back */
-    void stepped(WriteResult stepResult, HybridTimestamp setBackFrom) {
+    /**
+     * @param clock the shard's clock after the step
+     * @param setBackFrom the highest time from which the node's wall clock has been set back
+     */
+    void stepped(WriteResult stepResult, HybridTimestamp clock, HybridTimestamp setBackFrom) {
         result = stepResult;
+        acceptedAt = HybridTimestamp.max(clock, setBackFrom.next());
         afterSetback = time().compareTo(setBackFrom) <= 0;
     }
 
@@ -187,6 +192,11 @@ final class Attempt extends Input.LocalWrite {
      */
     boolean isBackdated() {
         return isLate() || afterSetback || time().equals(fence.until());
+    }
+
+    /** Returns the lowest watermark that must cover the tap: its stamp or, if that is backdated, its acceptance. */
+    HybridTimestamp dueAt() {
+        return isBackdated() ? acceptedAt : time();
     }
 
     /** Returns the sequence number of the tap's delta in its node's log. */

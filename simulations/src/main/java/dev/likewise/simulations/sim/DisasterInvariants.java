@@ -87,7 +87,7 @@ final class DisasterInvariants implements World.Checker {
     public void stepped(SimNode node, int shard, Now now, List<Input> inputs, StepOutcome outcome) {
         for (StepOutcome.WriteReply reply : outcome.replies()) {
             if (reply.write() instanceof Attempt attempt) {
-                attempt.stepped(reply.result(), HybridTimestamp.ZERO);
+                attempt.stepped(reply.result(), outcome.view().includedUntil(), HybridTimestamp.ZERO);
                 losses.put(attempt, 0);
                 world.trace.log(node.index, shard, () -> "executes " + attempt.execution());
             }

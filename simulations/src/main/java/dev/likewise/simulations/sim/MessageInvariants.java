@@ -28,11 +28,19 @@ final class MessageInvariants {
 
     private record Route(int node, int shard, ReplicaId peer) {}
 
+    private record Copy(ReplicaId replica, int shard) {}
+
     private final World world;
     private final Invariants invariants;
 
     /** For each route, the sizes of the local deltas that the peer has not acknowledged. */
     private final Map<Route, NavigableMap<Long, Integer>> inFlight = new HashMap<>();
+
+    /** The view after each shard's last durable commit. */
+    private final Map<Copy, ShardView> committed = new HashMap<>();
+
+    /** The process that has last released an outcome of each shard. */
+    private final Map<Copy, SimProcess> processes = new HashMap<>();
 
     private boolean quiet;
 
@@ -55,6 +63,26 @@ final class MessageInvariants {
             }
         }
         checkPublished(node, outcome.view());
+        Copy copy = new Copy(node.id, shard);
+        if (processes.put(copy, node.process()) != node.process() && committed.containsKey(copy)) {
+            requireWatermarks(node, outcome.view(), committed.get(copy));
+        }
+        outcome.commit().ifPresent(commit -> committed.put(copy, outcome.view()));
+    }
+
+    /** Checks the first view after a restart. A watermark from a clock that was ahead may fall. */
+    private static void requireWatermarks(SimNode node, ShardView view, ShardView before) {
+        new TreeMap<>(before.receivedUntil()).forEach((origin, until) -> {
+            HybridTimestamp saved = HybridTimestamp.min(until, before.includedUntil());
+            HybridTimestamp kept = view.receivedUntil().getOrDefault(origin, HybridTimestamp.ZERO);
+            if (kept.compareTo(saved) < 0 && saved.micros() <= node.clock.wallMicros()) {
+                throw new InvariantViolation(
+                        "a restart keeps the time that a node reports",
+                        node,
+                        view.shard(),
+                        "it had committed the taps of " + origin + " up to " + EventTrace.time(saved));
+            }
+        });
     }
 
     private void sent(SimNode node, int shard, Message message) {
@@ -103,11 +131,11 @@ final class MessageInvariants {
                         requireComplete(node, view, invariants.history.log(view.shard(), origin), until));
     }
 
-    /** Checks that the applied vector covers all taps of a log up to a time, except backdated taps. */
+    /** Checks that the applied vector covers all taps that a log has accepted up to a time. */
     private static void requireComplete(SimNode node, ShardView view, History.Log log, HybridTimestamp until) {
         long applied = view.applied().seq(log.origin());
         for (Attempt tap : log.tapsAfter(applied)) {
-            if (!tap.isBackdated() && tap.time().compareTo(until) <= 0) {
+            if (tap.dueAt().compareTo(until) <= 0) {
                 throw new InvariantViolation(
                         "a node has all taps up to the time that it reports",
                         node,

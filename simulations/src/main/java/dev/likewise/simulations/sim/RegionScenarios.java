@@ -6,6 +6,7 @@ import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Homes;
 import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
@@ -157,15 +158,35 @@ final class RegionScenarios extends Scenarios {
         cluster.like(0, "ann");
         cluster.run(3_000);
         cluster.unlike(1, "ann");
-        long receivedUntil = cluster.world
-                .node(1)
-                .process()
-                .view(0)
-                .receivedUntil()
-                .get(cluster.world.node(0).id)
-                .micros();
-        cluster.require("the peer knows that it is behind", receivedUntil <= partitionedAt);
+        requireBehindSince(partitionedAt);
         convergeTo(1);
+    }
+
+    @Script("both clocks are a day ahead; they are corrected during a partition, and a node restarts")
+    void restartWithCorrectedClocks() {
+        start(Plan.faultFree(2));
+        cluster.world.node(0).clock.setSkew(86_400_000_000L);
+        cluster.world.node(1).clock.setSkew(86_400_000_000L);
+        cluster.run(4_000);
+        cluster.partition(0, 1);
+        cluster.crash(1);
+        cluster.world.node(0).clock.setSkew(0);
+        cluster.world.node(1).clock.setSkew(0);
+        long partitionedAt = cluster.world.node(1).clock.wallMicros();
+        cluster.like(0, "ann");
+        cluster.run(3_000);
+        cluster.boot(1);
+        cluster.run(3_000);
+        requireBehindSince(partitionedAt);
+        convergeTo(1);
+    }
+
+    /** Requires that node 1 claims no taps of node 0 after a time. */
+    private void requireBehindSince(long micros) {
+        ShardView view = cluster.world.node(1).process().view(0);
+        cluster.require(
+                "the peer knows that it is behind",
+                view.receivedUntil().get(cluster.world.node(0).id).micros() <= micros);
     }
 
     @Script("in an isolated region a home responds and loses its disk; it rejoins empty under the same name")

@@ -47,7 +47,10 @@ final class TapInvariants {
         }
         for (StepOutcome.WriteReply reply : outcome.replies()) {
             Attempt attempt = (Attempt) reply.write();
-            attempt.stepped(reply.result(), setBackFrom.getOrDefault(replica, HybridTimestamp.ZERO));
+            attempt.stepped(
+                    reply.result(),
+                    outcome.view().includedUntil(),
+                    setBackFrom.getOrDefault(replica, HybridTimestamp.ZERO));
             world.trace.log(node.index, shard, () -> "executes " + attempt.execution());
             require(
                     keepsBatchOrder(attempt, now),

@@ -41,6 +41,7 @@ final class Values {
     private static final int REGISTER_FLAGS = PRESENT | EXPLICIT_CREDITS | SINCE | BODY;
 
     private static final int STATE_VERSION = 3;
+    private static final int STATE_WITH_WATERMARKS = 4;
     private static final int IDEMPOTENCY_VERSION = 1;
     /** The index of a kind is its number on disk. */
     private static final List<TapOutcome.Effect> KINDS = List.of(
@@ -154,9 +155,18 @@ final class Values {
      * origins; each origin has its number, a count, and seq and chain of each tip. The held users follow, as the
      * numbers of positions before and after their range (varints). A shard with peers ends with its anti-entropy pass:
      * a time (8 bytes), two vectors, and the relation and id of the next subject, if there is one.
+     *
+     * <p>In version 4, watermarks follow the version: a count, then number and time (8 bytes) of each origin.
      */
     static ByteWriter writeShardState(ByteWriter out, ShardState state, ToIntFunction<ReplicaId> numbers) {
-        out.u8(STATE_VERSION);
+        if (state.receivedUntil().isEmpty()) {
+            out.u8(STATE_VERSION);
+        } else {
+            out.u8(STATE_WITH_WATERMARKS).varint(state.receivedUntil().size());
+            new TreeMap<>(state.receivedUntil())
+                    .forEach((origin, until) ->
+                            out.varint(numbers.applyAsInt(origin)).u64(until.packed()));
+        }
         writeVector(out, state.applied(), numbers);
         writeVector(out, state.purged(), numbers);
         out.u64(state.horizon().packed()).u64(state.clock().packed());
@@ -215,8 +225,13 @@ final class Values {
     static ShardState readShardState(byte[] value, IntFunction<ReplicaId> replicas) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != STATE_VERSION) {
-            throw new IllegalArgumentException("version " + version + " (expected: " + STATE_VERSION + ")");
+        if (version != STATE_VERSION && version != STATE_WITH_WATERMARKS) {
+            throw new IllegalArgumentException(
+                    "version " + version + " (expected: " + STATE_VERSION + " or " + STATE_WITH_WATERMARKS + ")");
+        }
+        Map<ReplicaId, HybridTimestamp> receivedUntil = new TreeMap<>();
+        for (int n = version == STATE_VERSION ? 0 : in.count(); n > 0; n--) {
+            receivedUntil.put(replicas.apply(in.smallVarint()), new HybridTimestamp(in.u64()));
         }
         VersionVector applied = readVector(in, replicas);
         VersionVector purged = readVector(in, replicas);
@@ -231,7 +246,7 @@ final class Values {
         UserRange held = new UserRange(in.varint(), UserRange.POSITIONS - in.varint());
         Pass pass = in.hasMore() ? readPass(in, replicas) : Pass.NONE;
         in.end();
-        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held, pass);
+        return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held, pass, receivedUntil);
     }
 
     private static VersionVector readVector(ByteReader in, IntFunction<ReplicaId> replicas) {

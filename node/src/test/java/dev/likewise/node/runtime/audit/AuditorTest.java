@@ -32,6 +32,7 @@ import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.CommitBuilder;
 import dev.likewise.replication.store.ElementRow;
+import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
@@ -243,7 +244,8 @@ class AuditorTest {
         node.draft(KEY)
                 .put(KEY, CommitBuilder.liked(OTHER, 5))
                 .delta(OTHER, 20)
-                .state(state -> state.withDerived(Set.of(OTHER)))
+                .state(state ->
+                        new ShardState(state.applied(), state.purged(), state.horizon(), state.clock(), Set.of(OTHER)))
                 .commit();
         node.restart();
         auditor(0);

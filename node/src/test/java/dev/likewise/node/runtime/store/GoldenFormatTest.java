@@ -66,7 +66,19 @@ class GoldenFormatTest {
             ForkTips.NONE.with(C, new LogPosition(7, Long.MIN_VALUE)).with(C, new LogPosition(7, 1)),
             ForkTips.NONE.with(B, new LogPosition(300, 5)),
             new UserRange(1, 300),
-            ShardState.Pass.NONE);
+            ShardState.Pass.NONE,
+            Map.of());
+    private static final ShardState WITH_WATERMARKS = new ShardState(
+            VersionVector.EMPTY,
+            VersionVector.EMPTY,
+            HybridTimestamp.ZERO,
+            HybridTimestamp.ZERO,
+            Set.of(),
+            ForkTips.NONE,
+            ForkTips.NONE,
+            UserRange.ALL,
+            ShardState.Pass.NONE,
+            Map.of(A, TIME, C, TIME.next()));
 
     private static final IdempotencyRecord IDEMPOTENCY_RECORD = new IdempotencyRecord(
             "ü",
@@ -153,6 +165,9 @@ class GoldenFormatTest {
         forms.put("meta replica of a kind", out().text(A.forKind(31).toString()));
         forms.put("meta shard", Values.writeShardState(out(), STATE, GoldenFormatTest::numberOf));
         forms.put("meta shard empty", Values.writeShardState(out(), ShardState.EMPTY, GoldenFormatTest::numberOf));
+        forms.put(
+                "meta shard with watermarks",
+                Values.writeShardState(out(), WITH_WATERMARKS, GoldenFormatTest::numberOf));
         forms.put("meta identity", out().raw(identity().toBytes()));
         for (Family family : Family.values()) {
             forms.put("family " + family.label(), out().u8(family.code()));
@@ -262,6 +277,8 @@ class GoldenFormatTest {
                 .isEqualTo(STATE);
         assertThat(Values.readShardState(golden.get("meta shard empty"), GoldenFormatTest::replicaOf))
                 .isEqualTo(ShardState.EMPTY);
+        assertThat(Values.readShardState(golden.get("meta shard with watermarks"), GoldenFormatTest::replicaOf))
+                .isEqualTo(WITH_WATERMARKS);
         assertThat(readIdempotencyRecord(golden.get("idempotency_records"))).isEqualTo(IDEMPOTENCY_RECORD);
         assertThat(readIdempotencyRecord(golden.get("idempotency_records without a version")))
                 .isEqualTo(NOT_LIKED);
@@ -284,11 +301,11 @@ class GoldenFormatTest {
     @Test
     void aShardStateOfAnotherVersionIsRejected() {
         byte[] state = golden.get("meta shard");
-        state[0]++;
+        state[0] = 5;
 
         assertThatThrownBy(() -> Values.readShardState(state, GoldenFormatTest::replicaOf))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("version 4 (expected: 3)");
+                .hasMessage("version 5 (expected: 3 or 4)");
     }
 
     private interface Reading {

@@ -2320,9 +2320,9 @@ paths:
       x-exempt-from-private-reads: true
       summary: List the regions and their addresses
       description: >-
-        `state` is `up` if this node has a link to the region. While `never_seen` lists a member, likes may be missing
-        and `as_of` is 1970. After a node is replaced, its former replica stays there until you retire it. The response
-        may be cached for 30 seconds.
+        `state` is `up` if this node has a link to the region. `never_seen` lists the members of which neither this node
+        nor its peers have had a report. Their likes may be missing, and `as_of` is 1970 until they connect or are
+        retired. The response may be cached for 30 seconds.
       responses:
         "200":
           description: All regions of the cluster, sorted.
@@ -4378,7 +4378,7 @@ components:
     Tap:
       description: >-
         `reactions` and `mine` are present if the tap names a reaction, or if the post has received reactions other than
-        the plain like. A gateway that cannot reach all cells omits `count`, `display`, `approx` and `reactions`.
+        the plain like. A gateway that lacks another cell's part of the count lists it in `unavailable`.
       type: object
       required: [post, user, liked, changed, version, durability]
       if:
@@ -4411,6 +4411,8 @@ components:
           $ref: "#/components/schemas/Approx"
         hidden:
           $ref: "#/components/schemas/Hidden"
+        unavailable:
+          $ref: "#/components/schemas/Unavailable"
         version:
           description: >-
             An opaque string. Of two taps, the one with the lexicographically larger version wins. Null if only the
@@ -4502,7 +4504,10 @@ components:
         not:
           required: [count]
       else:
-        required: [count, display, approx]
+        if:
+          required: [unavailable]
+        else:
+          required: [count, display, approx]
       properties:
         post:
           type: string
@@ -4514,6 +4519,8 @@ components:
           $ref: "#/components/schemas/Approx"
         hidden:
           $ref: "#/components/schemas/Hidden"
+        unavailable:
+          $ref: "#/components/schemas/Unavailable"
         as_of:
           $ref: "#/components/schemas/AsOf"
         behind:
@@ -4648,6 +4655,8 @@ components:
           $ref: "#/components/schemas/Approx"
         hidden:
           $ref: "#/components/schemas/Hidden"
+        unavailable:
+          $ref: "#/components/schemas/Unavailable"
         version:
           type: [string, "null"]
         durability:
@@ -4666,6 +4675,8 @@ components:
           $ref: "#/components/schemas/Approx"
         hidden:
           $ref: "#/components/schemas/Hidden"
+        unavailable:
+          $ref: "#/components/schemas/Unavailable"
         active:
           description: Whether the user has this target. Present only if the request identifies a user.
           type: boolean
@@ -4692,6 +4703,8 @@ components:
           $ref: "#/components/schemas/Approx"
         hidden:
           $ref: "#/components/schemas/Hidden"
+        unavailable:
+          $ref: "#/components/schemas/Unavailable"
         active:
           description: Whether the user has this target. Present only if the request identifies a user.
           type: boolean
@@ -5024,9 +5037,9 @@ components:
       type: [string, "null"]
     AsOf:
       description: >-
-        The response includes the acknowledged taps of all regions up to this time, as far as this node knows. It is
-        1970 while the node joins and does not have its cluster's data yet. It stands still while a cluster member is
-        unreachable, until that member returns or is retired.
+        The response includes the acknowledged taps of all regions up to this time, as far as this node knows. It
+        stands still while a cluster member is unreachable, also across restarts, until that member returns or is
+        retired. In the status of a node that is still joining, it is 1970.
       type: string
       format: date-time
     Behind:
@@ -5044,7 +5057,10 @@ components:
         not:
           required: [count]
       else:
-        required: [count, display, approx]
+        if:
+          required: [unavailable]
+        else:
+          required: [count, display, approx]
       properties:
         count:
           $ref: "#/components/schemas/Count"
@@ -5054,6 +5070,8 @@ components:
           $ref: "#/components/schemas/Approx"
         hidden:
           $ref: "#/components/schemas/Hidden"
+        unavailable:
+          $ref: "#/components/schemas/Unavailable"
         liked:
           description: Present only if the request identifies a user.
           type: boolean
@@ -5082,6 +5100,16 @@ components:
       description: Present and true if the author or the viewer hides the count.
       type: boolean
       not: {const: false}
+    Unavailable:
+      description: >-
+        What a gateway has omitted because a cell is unreachable; absent if nothing is. `count` also stands for `display`,
+        `approx` and `reactions`, and is listed if it is unknown whether the count is hidden. `liked` also stands for
+        `mine`. `comments` and `viewers` are values of `with`. Do not show a missing count as 0.
+      type: array
+      minItems: 1
+      items:
+        type: string
+        enum: [count, liked, active, comments, viewers]
     Count:
       type: integer
       format: int64
@@ -6048,7 +6076,10 @@ components:
         not:
           required: [count]
       else:
-        required: [count, display, approx]
+        if:
+          required: [unavailable]
+        else:
+          required: [count, display, approx]
       properties:
         post:
           type: string
@@ -6066,6 +6097,8 @@ components:
           type: boolean
         hidden:
           $ref: "#/components/schemas/Hidden"
+        unavailable:
+          $ref: "#/components/schemas/Unavailable"
         version:
           type: string
           pattern: '^[0-9a-f]{16}@.+$'

@@ -5,6 +5,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoredRegister;
@@ -45,6 +46,20 @@ public interface Reads {
 
     /** Like {@link #prefetch}, for one user's registers in these subjects. */
     default void prefetchRegisters(List<String> posts, String user, Relation... relations) {}
+
+    /** Returns whether a read on a gateway has had to do without the data of an unreachable cell. */
+    default boolean isPartial() {
+        return false;
+    }
+
+    /**
+     * Returns the freshness of the counts that a read has obtained. On a gateway, they can include old parts.
+     *
+     * @param before {@link ServerView#freshness} before the read
+     */
+    default Freshness freshness(Freshness before) {
+        return before;
+    }
 
     /**
      * Subscribes to a topic or unsubscribes from it. Subscriptions are counted, so each one must be ended separately. A

@@ -60,7 +60,10 @@ final class Queries {
                 case GET -> countText(subject(command, 1, caller), reader);
                 case MGET ->
                     prefetched(command, caller, reader).stream()
-                            .map(subject -> countText(subject, reader))
+                            .map(subject -> reader.ifAvailable(() -> count(subject, reader))
+                                    .flatMap(count -> count)
+                                    .map(Object::toString)
+                                    .orElse(null))
                             .toList();
                 case EXISTS ->
                     prefetched(command, caller, reader).stream()

@@ -35,7 +35,8 @@ public interface PostExtra {
     default void prefetch(RegisterReader reader, List<String> posts, String user) {}
 
     /**
-     * Reads the data for all posts, as part of a read in the sense of {@link RegisterReader#runCold}.
+     * Reads the data for all posts, as part of a read in the sense of {@link RegisterReader#runCold}. If that needs a
+     * cell that is unreachable, the response lists this extra as unavailable.
      *
      * @param user {@code null} for an anonymous read
      * @param client the client whose budgets are charged for the work, also in a cell
@@ -49,9 +50,10 @@ public interface PostExtra {
         default void prepare(boolean[] hidden) {}
 
         /**
-         * Appends the members for the post at this index to its open JSON object. May continue to read.
+         * Appends the members for the post at this index to its open JSON object. May continue to read, through
+         * {@link RegisterReader#ifAvailable}.
          *
-         * @param hidden whether the post's count is hidden from the user
+         * @param hidden whether the post's count is hidden from the user, or may be
          */
         void append(JsonBytes json, int index, boolean hidden);
     }

@@ -93,7 +93,7 @@ public final class Reactions {
      * @param counted the user's like as included in the counter entries
      * @param shown the user's like, including a tap that so far exists only in the session
      */
-    Tally tally(PnVector likes, SessionOverlay counted, SessionOverlay shown) {
+    public Tally tally(PnVector likes, SessionOverlay counted, SessionOverlay shown) {
         long[] counts = new long[names.size()];
         likes.forEach((id, entry) -> counts[kindOrDefault(id.kind())] += entry.net());
         counts[kindOrDefault(counted.reaction())] -= counted.liked() ? 1 : 0;

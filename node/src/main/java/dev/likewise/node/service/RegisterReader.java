@@ -6,6 +6,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ReadRunner;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Requester;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -121,6 +123,18 @@ public final class RegisterReader {
             return read.apply(new RegisterReader(this, memory));
         } catch (MemoryOnlyReads.NotInMemory e) {
             return null;
+        }
+    }
+
+    /** Returns the result of a part of a read, or empty if it needs a cell that is unreachable. */
+    public <T> Optional<T> ifAvailable(Supplier<T> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (ServiceException e) {
+            if (e.code() != ErrorCode.NOT_READABLE) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 

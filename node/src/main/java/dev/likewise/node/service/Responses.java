@@ -12,7 +12,6 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.Json;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -40,9 +39,10 @@ public final class Responses {
     /**
      * The headers of an anonymous read. Shared caches may keep it for a second, and so absorb the load of a hot post.
      */
-    static final HeaderBlock PUBLIC = NOT_MODIFIED.and("Content-Type", "application/json");
+    public static final HeaderBlock PUBLIC = NOT_MODIFIED.and("Content-Type", "application/json");
 
-    private static final HeaderBlock FRESHNESS_UNKNOWN =
+    /** A partial response must not replace a cache's complete copy, or outlast the outage. */
+    private static final HeaderBlock PARTIAL =
             JSON.and("Cache-Control", "no-store").and(VARY);
 
     /** The headers of data that rarely changes. */
@@ -85,10 +85,14 @@ public final class Responses {
     }
 
     /**
-     * Returns the headers of an anonymous read: {@link #PUBLIC}, unless the age of this node's data is still unknown.
+     * Returns the response to a read of counts.
+     *
+     * @param user {@code null} for an anonymous read
      */
-    public static HeaderBlock anonymous(Freshness freshness) {
-        return freshness.asOf().equals(Instant.EPOCH) ? FRESHNESS_UNKNOWN : PUBLIC;
+    public static Response counts(RegisterReader reader, JsonBytes json, String user, Session session) {
+        return user == null
+                ? Response.of(HttpResponseStatus.OK, reader.reads().isPartial() ? PARTIAL : PUBLIC, json)
+                : forUser(json, user, session);
     }
 
     /** Returns the response to a user's read, which carries the user's session token. */
@@ -109,6 +113,8 @@ public final class Responses {
         }
         if (response.hidden() || response.showsCounts()) {
             count(json.raw(','), outcome.count(), response.hidden());
+        } else {
+            unavailable(json.raw(','), List.of("count"));
         }
         version(json, outcome.version())
                 .raw(DURABILITY)
@@ -159,6 +165,11 @@ public final class Responses {
     /** Like {@link #count(JsonBytes, long)}, but appends {@code "hidden":true} instead if the count is hidden. */
     public static JsonBytes count(JsonBytes json, long count, boolean hidden) {
         return hidden ? json.raw(HIDDEN) : count(json, count);
+    }
+
+    /** Appends {@code "unavailable":[…]}. */
+    static JsonBytes unavailable(JsonBytes json, List<String> names) {
+        return strings(json.plain("\"unavailable\":"), names);
     }
 
     /** Appends {@code ,"liked":…}. */

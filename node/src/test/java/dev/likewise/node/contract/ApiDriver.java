@@ -50,15 +50,19 @@ public enum ApiDriver {
 
     /** Runs a case and returns its request and response. */
     public Exchange run(ApiCase line) {
-        ApiCase.Call call = line.call();
         try (RunningNode running = line.node().get()) {
             line.given().accept(running);
-            RawClient.ReceivedResponse response =
-                    execute(call.admin() ? running.http.adminAddress() : running.http.httpAddress(), call);
-            return new Exchange(
-                    line.name() + " by " + this,
-                    new Exchange.Request(call.method(), call.template(), call.target(), call.headers(), call.body()),
-                    new Exchange.RecordedResponse(response.status(), response.headers(), response.body()));
+            return run(line, line.call().admin() ? running.http.adminAddress() : running.http.httpAddress());
         }
+    }
+
+    /** Like {@link #run(ApiCase)}, on a server that is already running. */
+    Exchange run(ApiCase line, InetSocketAddress server) {
+        ApiCase.Call call = line.call();
+        RawClient.ReceivedResponse response = execute(server, call);
+        return new Exchange(
+                line.name() + " by " + this,
+                new Exchange.Request(call.method(), call.template(), call.target(), call.headers(), call.body()),
+                new Exchange.RecordedResponse(response.status(), response.headers(), response.body()));
     }
 }

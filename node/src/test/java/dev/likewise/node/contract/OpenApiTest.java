@@ -2,6 +2,8 @@ package dev.likewise.node.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.Gateway;
+import dev.likewise.node.TestCells;
 import dev.likewise.node.contract.openapi.ApiDocument;
 import dev.likewise.node.contract.openapi.Coverage;
 import dev.likewise.node.contract.openapi.DocumentMutation;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that the server agrees with the {@code openapi.yaml} that it serves. Every handwritten and derived request
@@ -49,13 +52,36 @@ class OpenApiTest {
 
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    static void runAllCases() {
+    static void runAllCases(@TempDir Path dir) {
         try (RunningNode running = new RunningNode()) {
             document = ApiDocument.parse(running.get("/openapi.yaml").body());
         }
         ApiCases.inBothVersions(document)
                 .forEach(line -> Stream.of(ApiDriver.values()).forEach(version -> run(line, version)));
         ApiCases.inOneVersion(document).forEach(line -> run(line, ApiDriver.HTTP_1_1));
+        runWithACellDown(dir);
+    }
+
+    /** Only a gateway sends partial responses. */
+    private static void runWithACellDown(Path dir) {
+        try (TestCells cells = new TestCells(dir)) {
+            cells.cell("a", "us");
+            cells.cell("b", "us");
+            Gateway gateway = cells.gateway("us");
+            cells.get("b").stop("us");
+            String user = TestCells.usersOf(gateway.map(), "a").findFirst().orElseThrow();
+            String name = "with a cell down";
+            Stream.of(
+                            ApiCase.of(name, "POST", "/v1/posts/{post}/likes", "/v1/posts/p/likes"),
+                            ApiCase.of(name, "GET", "/v1/posts/{post}/likes", "/v1/posts/p/likes"),
+                            ApiCase.of(name, "GET", "/v1/me/likes/{post}", "/v1/me/likes/p"),
+                            ApiCase.of(name, "GET", "/v1/likes", "/v1/likes?posts=p&with=relations,viewers"),
+                            ApiCase.of(
+                                    name, "PUT", "/v1/me/relations/{relation}/{target}", "/v1/me/relations/shares/p"),
+                            ApiCase.of(name, "GET", "/v1/relations/{relation}/{target}", "/v1/relations/shares/p"))
+                    .forEach(line ->
+                            exchanges.add(ApiDriver.HTTP_1_1.run(line.with("X-User-Id", user), gateway.httpAddress())));
+        }
     }
 
     private static void run(ApiCase line, ApiDriver version) {

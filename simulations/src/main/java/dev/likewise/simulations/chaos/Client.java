@@ -106,6 +106,9 @@ final class Client {
         }
         updateSession(response.get());
         JsonNode json = Http.json(response.get().body());
+        if (json.has("unavailable")) {
+            return;
+        }
         context.recorder()
                 .add(new HistoryEvent.Read(
                         site.name(),

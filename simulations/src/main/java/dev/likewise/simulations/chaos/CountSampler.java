@@ -66,7 +66,10 @@ final class CountSampler {
         }
         Map<String, Map<String, Long>> counts = new TreeMap<>();
         for (var response : responses.entrySet()) {
-            response.getValue().get().ifPresent(page -> counts.put(response.getKey(), countsOf(page)));
+            response.getValue()
+                    .get()
+                    .filter(page -> page.findValue("unavailable") == null)
+                    .ifPresent(page -> counts.put(response.getKey(), countsOf(page)));
         }
         context.recorder().add(new HistoryEvent.CountsSampled(at, counts));
     }

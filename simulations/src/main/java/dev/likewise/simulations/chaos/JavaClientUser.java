@@ -182,6 +182,9 @@ final class JavaClientUser {
         long begin = context.recorder().now();
         try (Likewise likes = builder(attempts).build()) {
             PostLikes read = likes.as(user, session).lookup(post);
+            if (!read.unavailable().isEmpty()) {
+                return;
+            }
             context.recorder()
                     .add(new HistoryEvent.Read(
                             lastSite(attempts).name(),

@@ -202,6 +202,11 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         return closeReason;
     }
 
+    /** Returns the {@code as_of} of the node's last status. */
+    long asOfMicros() {
+        return nodeState.status().getAsOfMicros();
+    }
+
     /** Returns the {@link System#nanoTime} of the node's last message. */
     long lastMessageNanos() {
         return lastMessageNanos;

@@ -4,6 +4,7 @@ import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.cells.link.PartFrames;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.ReadCall;
@@ -76,7 +77,7 @@ final class CellRead {
      * its last known parts are used.
      *
      * @param user selects the node; {@code null} for none
-     * @param registers receives the requested registers
+     * @param registers receives the requested registers, or {@code null} for each if the cell is unreachable
      * @param pending receives the futures that the read must wait for
      */
     void send(Cells cells, String user, Map<RegisterKey, LwwRegister> registers, List<CompletableFuture<?>> pending) {
@@ -88,22 +89,26 @@ final class CellRead {
         call.setSubjects(PartFrames.names(subjects));
         pending.add(cells.callCell(cell, user, Call.newBuilder().setRead(call).build())
                 .thenAccept(replied -> store(replied, registers))
-                .handle((done, failure) -> finish(failure)));
+                .handle((done, failure) -> finish(failure, registers)));
     }
 
     private void store(Cells.Reply replied, Map<RegisterKey, LwwRegister> registers) {
         for (int i = 0; i < keys.size(); i++) {
             registers.put(keys.get(i), CellFrames.register(replied.reply().getRegisters(i)));
         }
-        List<Part> parts = Part.decode(replied.reply().getParts(), subjects, replied.link());
+        List<Part> parts = replied.parts(subjects);
         for (int i = 0; i < parts.size(); i++) {
             Total total = totals.get(i);
             total.parts[cellIndex] = cache.arrived(cell.range(), total, parts.get(i));
         }
     }
 
-    private Void finish(Throwable failure) {
-        boolean isComplete = failure == null || useLastKnownParts(failure);
+    private Void finish(Throwable failure, Map<RegisterKey, LwwRegister> registers) {
+        boolean isUnreachable = CellResponses.is(failure, ErrorCode.NOT_READABLE);
+        if (isUnreachable) {
+            keys.forEach(key -> registers.put(key, null));
+            totals.forEach(total -> total.parts[cellIndex] = cache.lastKnown(cell, total.subject));
+        }
         for (Shared one : shared) {
             cache.unshare(cell.range(), one.total().subject);
             Part part = one.total().parts[cellIndex];
@@ -113,19 +118,9 @@ final class CellRead {
                 one.part().complete(part);
             }
         }
-        if (!isComplete) {
+        if (failure != null && !isUnreachable) {
             throw new CompletionException(CellResponses.cause(failure));
         }
         return null;
-    }
-
-    /** Returns whether they make up for the failure, which they never do for a register. */
-    private boolean useLastKnownParts(Throwable failure) {
-        boolean isComplete = keys.isEmpty();
-        for (Total total : totals) {
-            total.parts[cellIndex] = cache.lastKnown(cell, total.subject, failure);
-            isComplete &= total.parts[cellIndex] != null;
-        }
-        return isComplete;
     }
 }

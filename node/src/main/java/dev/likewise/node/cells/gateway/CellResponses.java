@@ -1,5 +1,6 @@
 package dev.likewise.node.cells.gateway;
 
+import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Responder;
@@ -73,6 +74,10 @@ public final class CellResponses {
     /** Returns a 503 error that guarantees that the request had no effect. */
     static ServiceException unavailable(boolean writes, String reason) {
         return new ServiceException(writes ? ErrorCode.NOT_WRITABLE : ErrorCode.NOT_READABLE, reason);
+    }
+
+    static ServiceException noNode(boolean writes, Cell cell) {
+        return unavailable(writes, "no node of cell " + cell.name() + " is available");
     }
 
     /** Returns a future that completes after a delay, on a thread that must not be blocked. */

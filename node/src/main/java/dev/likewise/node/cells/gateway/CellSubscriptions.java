@@ -203,7 +203,7 @@ final class CellSubscriptions {
             return;
         }
         List<Subject> subjects = PartFrames.subjects(push.getSubjects());
-        List<Part> pushed = Part.decode(push.getParts(), subjects, link);
+        List<Part> pushed = Part.decode(push.getParts(), subjects, link, link.asOfMicros());
         for (int i = 0; i < subjects.size(); i++) {
             Subject subject = subjects.get(i);
             Watched topic = Watched.of(subject.relation()).orElse(Watched.POST);

@@ -3,6 +3,7 @@ package dev.likewise.node.cells.gateway;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
@@ -55,8 +56,16 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
 
     private static final long RETRY_MILLIS = 2;
 
-    /** A reply, with the cell that was called and the link on which the reply arrived. */
-    record Reply(Cell cell, CellLink link, CallReply reply) {
+    /**
+     * A reply, with the cell that was called and the link on which the reply arrived.
+     *
+     * @param asOfMicros the node's {@code as_of} before the call
+     */
+    record Reply(Cell cell, CellLink link, CallReply reply, long asOfMicros) {
+        List<Part> parts(List<Subject> subjects) {
+            return Part.decode(reply.getParts(), subjects, link, asOfMicros);
+        }
+
         ReplicaId node() {
             return link.nodeState().replica();
         }
@@ -304,10 +313,11 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             }
             (tried.isEmpty() ? calls : retries).increment();
             tried.add(link);
+            long asOfMicros = link.asOfMicros();
             return link.call(call.get()
                             .setFrom(cell.range().from())
                             .setTo(cell.range().to()))
-                    .thenApply(reply -> new Reply(cell, link, reply))
+                    .thenApply(reply -> new Reply(cell, link, reply, asOfMicros))
                     .exceptionallyCompose(this::failed);
         }
 
@@ -349,9 +359,7 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             boolean isMoreSpecific = kind != Kind.READ
                     || CellResponses.is(rejection, ErrorCode.MISDIRECTED)
                     || CellResponses.is(rejection, ErrorCode.EVENTS_GONE);
-            return rejection != null && isMoreSpecific
-                    ? rejection
-                    : CellResponses.unavailable(kind != Kind.READ, "no node of cell " + cell.name() + " is available");
+            return rejection != null && isMoreSpecific ? rejection : CellResponses.noNode(kind != Kind.READ, cell);
         }
     }
 

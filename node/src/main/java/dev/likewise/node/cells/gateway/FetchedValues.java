@@ -9,16 +9,22 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.Placement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoredRegister;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -28,6 +34,9 @@ import java.util.function.ToLongFunction;
  * throws {@link Missing}. The owner then calls {@link #fetch}, which requests everything that was noted or
  * {@linkplain #prefetch announced} with one call per cell, and runs the read again. Counts, registers and lists are
  * kept until the read ends, so each run gets further than the last.
+ *
+ * <p>An unreachable cell does not fail a fetch. Only a method that needs one of its values throws, so that the read can
+ * continue without that value.
  *
  * <p>Not thread-safe, and must not be used while a fetch is in progress.
  */
@@ -61,9 +70,14 @@ public final class FetchedValues implements Reads {
     private final PartialCounts cache;
     private final Predicate<Subject> admits;
     private final Map<Subject, Total> totals = new HashMap<>(INITIAL_CAPACITY);
+
+    /** The value is {@code null} if the register's cell is unreachable. */
     private final Map<RegisterKey, LwwRegister> registers = new HashMap<>(INITIAL_CAPACITY);
+
     private final Map<Object, Object> results = new HashMap<>();
     private long resultBytes;
+    private boolean isPartial;
+    private long oldestPartMicros = Long.MAX_VALUE;
     private long runBeganNanos = System.nanoTime();
 
     // What the next fetch must get. It reads the registers of one element in one cell, like those of wantedKey.
@@ -97,7 +111,45 @@ public final class FetchedValues implements Reads {
         if (total.needsAllParts) {
             throw shared.missing();
         }
+        for (Part part : available(total).parts) {
+            // The gateway's own as_of covers a part whose changes are pushed.
+            if (part.asOfMicros() < oldestPartMicros && !part.isPushed().getAsBoolean()) {
+                oldestPartMicros = part.asOfMicros();
+            }
+        }
         return total.counterEntries();
+    }
+
+    private Total available(Total total) {
+        for (int i = 0; i < total.parts.length; i++) {
+            if (total.parts[i].isUnavailable()) {
+                throw unreachable(total.map.cells().get(i));
+            }
+        }
+        return total;
+    }
+
+    private ServiceException unreachable(Cell cell) {
+        markPartial();
+        return CellResponses.noNode(false, cell);
+    }
+
+    /** Records that the result lacks the contribution of a cell. May be called by a fetch. */
+    public void markPartial() {
+        isPartial = true;
+    }
+
+    @Override
+    public boolean isPartial() {
+        return isPartial;
+    }
+
+    @Override
+    public Freshness freshness(Freshness before) {
+        return oldestPartMicros >= before.asOfTimestamp().micros()
+                ? before
+                : new Freshness(
+                        Instant.EPOCH.plus(oldestPartMicros, ChronoUnit.MICROS), before.behind(), before.lagMillis());
     }
 
     @Override
@@ -130,6 +182,8 @@ public final class FetchedValues implements Reads {
             LwwRegister register = key.subject().relation().isFlag() ? flag(key.subject()) : register(key);
             if (register != null) {
                 found.add(RemoteReads.stored(register));
+            } else if (registers.containsKey(key)) {
+                throw unreachable(cells.map().cellOf(UserRange.positionOf(key)));
             }
         }
         if (found.size() < keys.size()) {
@@ -140,24 +194,24 @@ public final class FetchedValues implements Reads {
 
     private LwwRegister flag(Subject subject) {
         Total total = wantAllParts(subject);
-        return total.needsAllParts ? null : total.flag();
+        return total.needsAllParts ? null : available(total).flag();
     }
 
     private LwwRegister register(RegisterKey key) {
         LwwRegister register = registers.get(key);
-        if (register == null && wantedKey == null) {
+        if (register != null || registers.containsKey(key)) {
+            return register;
+        }
+        if (wantedKey == null) {
             wantedKey = key;
             wantOwnPart(key.subject());
             if (isOfUser(key)) {
                 wantOwnPart(RegisterKey.hideAllCounts(key.element()).subject());
             }
-        } else if (register == null
-                && isOfUser(key)
-                && isOfUser(wantedKey)
-                && key.element().equals(wantedKey.element())) {
+        } else if (isOfUser(key) && isOfUser(wantedKey) && key.element().equals(wantedKey.element())) {
             wantOwnPart(key.subject());
         }
-        return register;
+        return null;
     }
 
     /** Returns whether a register is stored in the cell of its element, who is then a user. */
@@ -242,16 +296,24 @@ public final class FetchedValues implements Reads {
      */
     @SuppressWarnings("unchecked") // equal keys stand for the same call
     public <T> T await(Object key, long replyBytes, ToLongFunction<T> sizeOf, Supplier<CompletableFuture<T>> call) {
-        T known = (T) results.get(key);
+        Object known = results.get(key);
         if (known == null) {
             wantedCallBytes = replyBytes;
-            wantedCall = () -> call.get().thenAccept(result -> {
-                results.put(key, result);
-                resultBytes += sizeOf.applyAsLong(result);
+            wantedCall = () -> call.get().handle((result, failure) -> {
+                if (failure == null) {
+                    resultBytes += sizeOf.applyAsLong(result);
+                } else if (!CellResponses.is(failure, ErrorCode.NOT_READABLE)) {
+                    throw new CompletionException(CellResponses.cause(failure));
+                }
+                return results.put(key, failure == null ? result : CellResponses.cause(failure));
             });
             throw shared.missing();
         }
-        return known;
+        if (known instanceof ServiceException unreachable) {
+            markPartial();
+            throw unreachable;
+        }
+        return (T) known;
     }
 
     @Override
@@ -324,7 +386,7 @@ public final class FetchedValues implements Reads {
      * Prepares the next run of the read.
      *
      * @param fetched the result of {@link #fetch}; this method blocks until it is complete
-     * @throws dev.likewise.node.api.ServiceException if the fetch has failed
+     * @throws ServiceException if the fetch has failed
      */
     void resume(CompletableFuture<?> fetched) {
         CellResponses.await(fetched);

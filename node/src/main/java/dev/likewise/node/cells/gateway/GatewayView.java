@@ -23,6 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,23 +41,24 @@ import java.util.stream.Stream;
  * the nodes that it is linked to, and it has no shards. Thread-safe.
  */
 final class GatewayView implements ServerView {
-    private static final Freshness UNKNOWN = new Freshness(Instant.EPOCH, new TreeSet<>(), Map.of());
-
     /** The approximate memory of one cell's log positions. */
     private static final int APPLIED_BYTES = 1 << 10;
 
-    private record AsOfSample(long atNanos, Instant asOf) {}
+    private record AsOfSample(long atNanos, long micros) {}
 
     private final GatewayConfig config;
     private final Cells cells;
     private final Supervisor supervisor;
 
-    /**
-     * The cells' {@code as_of} during the last {@code count-cache} period, oldest first. Used only by {@link #tick}.
-     */
+    /** The cells' {@code as_of} during the last {@code count-cache} period, oldest first. Guarded by this. */
     private final Deque<AsOfSample> samples = new ArrayDeque<>();
 
-    private volatile Freshness freshness = UNKNOWN;
+    /** The last {@code as_of} of each cell, by name. Guarded by this. */
+    private final Map<String, Long> asOfMicros = new HashMap<>();
+
+    /** {@code null} until a cell has been reached. */
+    private volatile Freshness freshness;
+
     private volatile long tapAgeLimitMillis;
     private volatile boolean stopping;
 
@@ -68,21 +70,23 @@ final class GatewayView implements ServerView {
         this.tapAgeLimitMillis = ReplicationSettings.DEFAULT.tapAgeLimitMillis();
     }
 
-    /** Recomputes the state from the nodes' latest status messages. Call it several times a second, on one thread. */
-    void tick() {
-        Instant asOf = Instant.MAX;
+    /**
+     * Recomputes the state from the nodes' latest status messages. Call it several times a second.
+     *
+     * <p>The {@code as_of} of an unreachable cell stands still. A cell that has never been reached has none, but no
+     * response includes its data either.
+     */
+    synchronized void tick() {
         SortedSet<String> behind = new TreeSet<>();
         Map<String, Long> lagMillis = new TreeMap<>();
         long ageLimit = Long.MAX_VALUE;
         for (Cell cell : cells.map().cells()) {
             CellLink node = cells.nearest(cell);
             if (node == null) {
-                // The cached parts of this cell may be arbitrarily old.
-                asOf = Instant.EPOCH;
                 behind.add(regionName());
             } else {
                 CellNodeStatus status = node.nodeState().status();
-                asOf = earlier(asOf, Instant.EPOCH.plus(status.getAsOfMicros(), ChronoUnit.MICROS));
+                asOfMicros.put(cell.name(), status.getAsOfMicros());
                 behind.addAll(status.getBehindList());
                 status.getLagMillisMap().forEach((region, lag) -> lagMillis.merge(region, lag, Math::max));
                 ageLimit = Math.min(ageLimit, status.getTapAgeLimitMillis());
@@ -91,30 +95,27 @@ final class GatewayView implements ServerView {
         if (ageLimit < Long.MAX_VALUE) {
             tapAgeLimitMillis = ageLimit;
         }
-        freshness = new Freshness(guaranteedAsOf(asOf.equals(Instant.MAX) ? Instant.EPOCH : asOf), behind, lagMillis);
+        cells.map().cells().stream()
+                .flatMap(cell -> Stream.ofNullable(asOfMicros.get(cell.name())))
+                .min(Long::compare)
+                .ifPresent(now -> freshness = new Freshness(guaranteedAsOf(now), behind, lagMillis));
     }
 
     /**
-     * Returns the {@code as_of} that holds for all cached parts, each of which is only as fresh as its cell was when it
-     * was read.
+     * Returns the {@code as_of} that holds for all fresh parts, each of which is only as fresh as its cell was when it
+     * was read or pushed.
      */
-    private Instant guaranteedAsOf(Instant now) {
+    private Instant guaranteedAsOf(long nowMicros) {
         long nanos = System.nanoTime();
         long cacheNanos = TimeUnit.MILLISECONDS.toNanos(config.cells().countCacheMillis());
-        samples.addLast(new AsOfSample(nanos, now));
-        AsOfSample beforeAllParts = null;
+        samples.addLast(new AsOfSample(nanos, nowMicros));
+        AsOfSample beforeAllParts = samples.removeFirst();
         while (!samples.isEmpty() && nanos - samples.getFirst().atNanos() >= cacheNanos) {
             beforeAllParts = samples.removeFirst();
         }
-        if (beforeAllParts == null) {
-            return Instant.EPOCH;
-        }
         samples.addFirst(beforeAllParts);
-        return samples.stream().map(AsOfSample::asOf).reduce(now, GatewayView::earlier);
-    }
-
-    private static Instant earlier(Instant a, Instant b) {
-        return a.isBefore(b) ? a : b;
+        return Instant.EPOCH.plus(
+                samples.stream().mapToLong(AsOfSample::micros).min().orElseThrow(), ChronoUnit.MICROS);
     }
 
     /** Reports the gateway as not ready from now on, so that load balancers avoid it. */
@@ -263,7 +264,11 @@ final class GatewayView implements ServerView {
 
     @Override
     public Freshness freshness() {
-        return freshness;
+        if (freshness == null) {
+            // The gateway can become ready between two ticks.
+            tick();
+        }
+        return freshness == null ? new Freshness(Instant.EPOCH, new TreeSet<>(), Map.of()) : freshness;
     }
 
     /** Clients must connect to gateways, so each member is listed with the URLs of its region's gateways. */

@@ -15,16 +15,26 @@ import java.util.function.BooleanSupplier;
  * @param flag the subject's register, if the subject is a flag
  * @param number see {@link Parts}; numbers from different links are not comparable
  * @param atNanos when the part arrived
+ * @param asOfMicros the {@code as_of} that the node had reported before it read the part
  * @param isPushed whether every change is pushed for as long as the link is up
  */
 record Part(
-        PnVector counterEntries, LwwRegister flag, CellLink link, long number, long atNanos, BooleanSupplier isPushed) {
+        PnVector counterEntries,
+        LwwRegister flag,
+        CellLink link,
+        long number,
+        long atNanos,
+        long asOfMicros,
+        BooleanSupplier isPushed) {
 
     /** Stands for a cell that contributes nothing to a subject. It is never cached. */
-    static final Part NONE = new Part(PnVector.EMPTY, LwwRegister.NEVER, null, 0, 0, () -> false);
+    static final Part NONE = new Part(PnVector.EMPTY, LwwRegister.NEVER, null, 0, 0, Long.MAX_VALUE, () -> false);
+
+    /** Stands for a part that is unknown because its cell is unreachable. It is never cached. */
+    static final Part UNAVAILABLE = new Part(PnVector.EMPTY, LwwRegister.NEVER, null, -1, 0, 0, () -> false);
 
     /** Decodes the parts of these subjects, which have just arrived on a link. */
-    static List<Part> decode(Parts sent, List<Subject> subjects, CellLink link) {
+    static List<Part> decode(Parts sent, List<Subject> subjects, CellLink link, long asOfMicros) {
         PartFrames.Decoder decoder = new PartFrames.Decoder(sent, link::replicaId);
         long now = System.nanoTime();
         List<Part> parts = new ArrayList<>(subjects.size());
@@ -36,13 +46,18 @@ record Part(
                     link,
                     sent.getNumber(),
                     now,
+                    asOfMicros,
                     () -> false));
         }
         return parts;
     }
 
+    boolean isUnavailable() {
+        return number < 0;
+    }
+
     Part pushedWhile(BooleanSupplier condition) {
-        return new Part(counterEntries, flag, link, number, atNanos, condition);
+        return new Part(counterEntries, flag, link, number, atNanos, asOfMicros, condition);
     }
 
     /** Returns the version to keep when another one arrives, which is this one if the other was only delayed. */

@@ -6,7 +6,6 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.cells.gateway.Total.Caching;
 import java.util.Comparator;
 import java.util.List;
@@ -120,7 +119,7 @@ final class PartialCounts {
     private boolean isFresh(Part part, long nowNanos) {
         return isEnabled()
                 && (nowNanos - part.atNanos() < freshNanos
-                        || (part.link().isUp() && part.isPushed().getAsBoolean()));
+                        || (part.link().serves(false) && part.isPushed().getAsBoolean()));
     }
 
     /**
@@ -169,17 +168,16 @@ final class PartialCounts {
     }
 
     /**
-     * Returns a stale part to use while its cell is unreachable, or null. Clients can tell that it may be stale,
-     * because {@code as_of} guarantees nothing during the outage. A stale flag could reveal a count that has since been
-     * hidden, so a flag is used only if it was fresh when the outage began.
+     * Returns a stale part to use while its cell is unreachable, or {@link Part#UNAVAILABLE}. A stale flag could reveal
+     * a count that has since been hidden, so a flag is used only if it was fresh when the outage began.
      */
-    Part lastKnown(Cell cell, Subject subject, Throwable failure) {
-        boolean isUnreachable = CellResponses.is(failure, ErrorCode.NOT_READABLE) && cells.nearest(cell) == null;
-        Part part = isUnreachable ? cache.getIfPresent(new Key(cell.range(), subject)) : null;
-        if (part == null || !subject.relation().isFlag()) {
-            return part;
+    Part lastKnown(Cell cell, Subject subject) {
+        Part part = cache.getIfPresent(new Key(cell.range(), subject));
+        if (part == null || cells.nearest(cell) != null) {
+            return Part.UNAVAILABLE;
         }
         long knownNanos = part.isPushed().getAsBoolean() ? part.link().lastMessageNanos() : part.atNanos();
-        return cells.lastServingNanos(cell) - knownNanos < freshNanos ? part : null;
+        boolean wasFresh = cells.lastServingNanos(cell) - knownNanos < freshNanos;
+        return wasFresh || !subject.relation().isFlag() ? part : Part.UNAVAILABLE;
     }
 }

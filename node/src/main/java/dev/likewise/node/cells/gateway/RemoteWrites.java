@@ -194,8 +194,10 @@ public final class RemoteWrites implements Writes {
 
         private void cacheWrittenPart(Cells.Reply replied) {
             if (replied.reply().hasParts()) {
-                List<Part> written = Part.decode(replied.reply().getParts(), List.of(key.subject()), replied.link());
-                parts.put(replied.cell().range(), key.subject(), written.get(0));
+                parts.put(
+                        replied.cell().range(),
+                        key.subject(),
+                        replied.parts(List.of(key.subject())).get(0));
             }
         }
 

@@ -81,13 +81,18 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         boolean dependsOnKey = !request.isSafe() && dependsOnKey(request);
         shared.reader().run(responder, reader -> {
             ForwardedRead.Builder call =
-                    request.toCell(rates.clientOf(request)).setHidesCounts(Visibility.hidesAllCounts(reader, user));
+                    request.toCell(rates.clientOf(request)).setHidesCounts(mayHideCounts(reader, user));
             followedAuthor(request, reader).ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
             CompletableFuture<Response> response = request.isSafe()
                     ? callFirstCell(user, call).thenApply(Response::of)
                     : cells.withMap(map -> cells.requestWrite(map.cellOf(0), user, call.build(), dependsOnKey));
             CellResponses.relay(response, responder);
         });
+    }
+
+    /** Comments stay available while the viewer's cell is not, but without the counts that the viewer may hide. */
+    private static boolean mayHideCounts(RegisterReader reader, String user) {
+        return reader.ifAvailable(() -> Visibility.hidesAllCounts(reader, user)).orElse(true);
     }
 
     /** Returns the post's author if one of their followers adds a comment. The first cell may not have that follow. */
@@ -118,7 +123,7 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         ForwardedRead.Builder call =
                 InternalRoutes.call(CommentsFeature.PREVIEWS, posts).setClient(ByteString.copyFrom(client.address()));
         if (user != null) {
-            call.setSession(SessionToken.encode(user, session)).setHidesCounts(Visibility.hidesAllCounts(reader, user));
+            call.setSession(SessionToken.encode(user, session)).setHidesCounts(mayHideCounts(reader, user));
         }
         long bytes = (long) posts.size() * PREVIEW_BYTES;
         ByPost previews = FetchedValues.of(reader.reads())

@@ -212,7 +212,7 @@ final class PageRoutes {
                 freshness.asOf(),
                 freshness.behind());
         return discussion.viewer() == null
-                ? Responses.ok(Responses.anonymous(freshness), page)
+                ? Responses.ok(Responses.PUBLIC, page)
                 : CommentRequests.forViewer(HttpResponseStatus.OK, page, discussion, discussion.session());
     }
 

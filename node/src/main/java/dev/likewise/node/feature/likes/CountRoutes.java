@@ -2,7 +2,6 @@ package dev.likewise.node.feature.likes;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -20,6 +19,7 @@ import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.service.CountReading;
 import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
@@ -27,11 +27,13 @@ import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.Visibility;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The routes that read the counts of posts, and whether the user likes them.
@@ -83,7 +85,7 @@ final class CountRoutes {
 
     /** {@code GET /v1/posts/{post}/likes}: the count of one post. */
     void count(Request request, Responder responder) {
-        Subject post = Subject.post(request.pathId("post"));
+        String post = request.pathId("post");
         Session session = SessionToken.of(request, request.caller().user());
         List<PostExtra> with = requestedExtras(request, Optional.empty());
         Freshness freshness = services.view().freshness();
@@ -99,58 +101,104 @@ final class CountRoutes {
         }
     }
 
-    private static void prefetch(RegisterReader reader, List<String> posts, String user, List<PostExtra> with) {
-        reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
-        with.forEach(extra -> extra.prefetch(reader, posts, user));
-    }
+    /** What one run of a read has found out about some posts. */
+    private static final class Entries {
+        /** Empty for an anonymous read, and if they are unavailable. */
+        private final List<SessionOverlay> ownLikes;
 
-    /** Reads the requested extras. Must be called before reading whether the counts are hidden. */
-    private static List<PostExtra.Appender> readExtras(
-            RegisterReader reader,
-            List<PostExtra> with,
-            List<String> posts,
-            String user,
-            Session session,
-            Client client) {
-        return with.isEmpty()
-                ? List.of()
-                : with.stream()
-                        .map(extra -> extra.read(reader, posts, user, session, client))
-                        .toList();
+        private final CountReading[] counts;
+        private final boolean[] mayBeHidden;
+        private final List<PostExtra.Appender> extras = new ArrayList<>();
+
+        /** What all posts lack, because a cell is unreachable. */
+        private final List<String> unavailable = new ArrayList<>();
+
+        Entries(
+                RegisterReader reader,
+                List<String> posts,
+                String user,
+                Session session,
+                List<PostExtra> with,
+                Client client) {
+            reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
+            with.forEach(extra -> extra.prefetch(reader, posts, user));
+            ownLikes = user == null
+                    ? List.of()
+                    : read(reader, "liked", () -> reader.likes(posts, user, session))
+                            .orElse(List.of());
+            long[] numbers = new long[posts.size()];
+            Arrays.setAll(
+                    numbers,
+                    i -> CountReading.count(
+                            reader, Subject.post(posts.get(i)), ownLikes.isEmpty() ? null : ownLikes.get(i)));
+            for (PostExtra extra : with) {
+                read(reader, extra.name(), () -> extra.read(reader, posts, user, session, client))
+                        .ifPresent(extras::add);
+            }
+            // The flags are read last, so that any number that is shown was read before its post was hidden.
+            Optional<boolean[]> flags = reader.ifAvailable(() -> Visibility.areHidden(reader, posts, user));
+            counts = new CountReading[posts.size()];
+            mayBeHidden = new boolean[posts.size()];
+            for (int i = 0; i < counts.length; i++) {
+                counts[i] = flags.isPresent()
+                        ? new CountReading(numbers[i], flags.get()[i])
+                        : CountReading.of(numbers[i], reader, Subject.post(posts.get(i)), user);
+                mayBeHidden[i] = counts[i].mayBeHidden();
+            }
+            extras.forEach(extra -> extra.prepare(mayBeHidden));
+        }
+
+        private <T> Optional<T> read(RegisterReader reader, String name, Supplier<T> read) {
+            Optional<T> result = reader.ifAvailable(read);
+            if (result.isEmpty()) {
+                unavailable.add(name);
+            }
+            return result;
+        }
+
+        void appendCount(JsonBytes json, int index) {
+            counts[index].appendTo(json, unavailable);
+        }
+
+        void appendLiked(JsonBytes json, int index) {
+            if (!ownLikes.isEmpty()) {
+                Responses.liked(json, ownLikes.get(index));
+            }
+        }
+
+        void appendExtras(JsonBytes json, int index) {
+            for (int extra = 0; extra < extras.size(); extra++) {
+                extras.get(extra).append(json, index, mayBeHidden[index]);
+            }
+        }
     }
 
     private Response readCount(
             RegisterReader reader,
-            Freshness freshness,
+            Freshness before,
             Request request,
-            Subject post,
+            String post,
             Session session,
             List<PostExtra> with) {
         String user = request.caller().user();
-        prefetch(reader, List.of(post.id()), user, with);
-        LwwRegister register = user == null ? LwwRegister.NEVER : reader.register(new RegisterKey(post, user));
-        SessionOverlay like = SessionOverlay.of(register, session.tapOn(post.id()));
-        PnVector entries = reader.counterEntries(post);
-        List<PostExtra.Appender> extras =
-                readExtras(reader, with, List.of(post.id()), user, session, request.chargedTo());
-        boolean hidden = Visibility.isHidden(reader, post, user);
-
-        JsonBytes json = new JsonBytes(TYPICAL_BYTES + post.id().length());
-        Responses.count(json.raw(POST).string(post.id()).raw(','), like.count(entries), hidden);
-        for (PostExtra.Appender extra : extras) {
-            extra.prepare(new boolean[] {hidden});
-            extra.append(json, 0, hidden);
+        Entries entries = new Entries(reader, List.of(post), user, session, with, request.chargedTo());
+        if (user == null && with.isEmpty()) {
+            entries.counts[0].requireAvailable();
         }
-        if (user != null) {
-            return Responses.forUser(
-                    Responses.liked(appendFreshness(json, freshness), like).raw('}'), user, session);
+        JsonBytes json = new JsonBytes(TYPICAL_BYTES + post.length());
+        entries.appendCount(json.raw(POST).string(post).raw(','), 0);
+        entries.appendExtras(json, 0);
+        Freshness freshness = reader.reads().freshness(before);
+        if (user != null || reader.reads().isPartial()) {
+            entries.appendLiked(appendFreshness(json, freshness), 0);
+            return Responses.counts(reader, json.raw('}'), user, session);
         }
         // The ETag excludes as_of, so that converged regions return the same tag.
         String tag = EntityTag.of(json.hash(freshness.behind().hashCode()));
         appendFreshness(json, freshness).raw('}');
         Response response = EntityTag.matches(request, tag)
                 ? Response.empty(HttpResponseStatus.NOT_MODIFIED, Responses.NOT_MODIFIED)
-                : Response.of(HttpResponseStatus.OK, Responses.anonymous(freshness), json);
+                : Response.of(HttpResponseStatus.OK, Responses.PUBLIC, json);
         return response.with(EntityTag.HEADER, tag);
     }
 
@@ -195,32 +243,16 @@ final class CountRoutes {
             Session session,
             List<PostExtra> with,
             Client client) {
-        prefetch(reader, posts, user, with);
-        List<SessionOverlay> ownLikes = user == null ? List.of() : reader.likes(posts, user, session);
-        PnVector[] entries = new PnVector[posts.size()];
-        Arrays.setAll(entries, i -> reader.counterEntries(Subject.post(posts.get(i))));
-        List<PostExtra.Appender> extras = readExtras(reader, with, posts, user, session, client);
-        boolean[] hidden = Visibility.areHidden(reader, posts, user);
-        extras.forEach(extra -> extra.prepare(hidden));
-
+        Entries entries = new Entries(reader, posts, user, session, with, client);
         JsonBytes json = new JsonBytes(TYPICAL_BYTES_PER_POST * posts.size()).raw(POSTS);
-        for (int i = 0; i < entries.length; i++) {
-            appendMemberName(json, posts, i).raw('{');
-            if (user == null) {
-                Responses.count(json, entries[i].count(), hidden[i]);
-            } else {
-                Responses.count(json, ownLikes.get(i).count(entries[i]), hidden[i]);
-                Responses.liked(json, ownLikes.get(i));
-            }
-            for (int extra = 0; extra < extras.size(); extra++) {
-                extras.get(extra).append(json, i, hidden[i]);
-            }
+        for (int i = 0; i < posts.size(); i++) {
+            entries.appendCount(appendMemberName(json, posts, i).raw('{'), i);
+            entries.appendLiked(json, i);
+            entries.appendExtras(json, i);
             json.raw('}');
         }
-        appendFreshness(json.raw('}'), freshness).raw('}');
-        return user == null
-                ? Response.of(HttpResponseStatus.OK, Responses.anonymous(freshness), json)
-                : Responses.forUser(json, user, session);
+        appendFreshness(json.raw('}'), reader.reads().freshness(freshness)).raw('}');
+        return Responses.counts(reader, json, user, session);
     }
 
     /** Loads everything that a feed shows of these posts, and their authors, into memory. Blocks. */
@@ -262,9 +294,10 @@ final class CountRoutes {
             throw new HttpException(ErrorCode.NOT_FOUND, "the user does not like this post")
                     .withHeader(Responses.SESSION, SessionToken.encode(user, session));
         }
-        long count = like.count(reader.counterEntries(key.subject()));
+        CountReading count =
+                CountReading.of(CountReading.count(reader, key.subject(), like), reader, key.subject(), user);
         JsonBytes json = Responses.subjectAndUser(new JsonBytes(TYPICAL_BYTES).raw('{'), key);
-        Responses.count(Responses.liked(json, true).raw(','), count, Visibility.isHidden(reader, key.subject(), user));
+        count.appendTo(Responses.liked(json, true).raw(','), List.of());
         // A like that exists only in the session has no version on this node yet.
         if (!like.bySession()) {
             Responses.version(json, register.stamp());

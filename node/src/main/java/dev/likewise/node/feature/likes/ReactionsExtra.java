@@ -1,7 +1,11 @@
 package dev.likewise.node.feature.likes;
 
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -12,6 +16,7 @@ import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.Visibility;
 import java.util.List;
+import java.util.Optional;
 
 /** Provides {@code with=reactions}, and the names of the reactions. */
 final class ReactionsExtra implements PostExtra {
@@ -38,11 +43,22 @@ final class ReactionsExtra implements PostExtra {
     public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
         return (json, index, hidden) -> {
             String post = posts.get(index);
-            Reactions.Tally tally = reactions.read(reader, post, user, session);
-            if (!Visibility.isHidden(reader, Subject.post(post), user)) {
+            Optional<LwwRegister> own = user == null
+                    ? Optional.empty()
+                    : reader.ifAvailable(() -> reader.register(RegisterKey.like(post, user)));
+            Optional<PnVector> likes = reader.ifAvailable(() -> reader.counterEntries(Subject.post(post)));
+            SessionOverlay counted = SessionOverlay.of(own.orElse(LwwRegister.NEVER), null);
+            Reactions.Tally tally = reactions.tally(
+                    likes.orElse(PnVector.EMPTY),
+                    counted,
+                    own.map(like -> SessionOverlay.of(like, session.tapOn(post)))
+                            .orElse(counted));
+            if (likes.isPresent()
+                    && !reader.ifAvailable(() -> Visibility.isHidden(reader, Subject.post(post), user))
+                            .orElse(true)) {
                 reactions.appendCounts(json, tally);
             }
-            if (user != null) {
+            if (own.isPresent()) {
                 reactions.appendMine(json, tally);
             }
         };

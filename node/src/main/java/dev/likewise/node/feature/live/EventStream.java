@@ -5,7 +5,10 @@ import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Streams counts to one client as server-sent events (WHATWG HTML, section 9.2). Confined to the event loop. */
 final class EventStream implements StreamedBody, LiveClient.Protocol {
@@ -14,17 +17,21 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
 
     private final LiveHub hub;
     private final Request request;
-    private final List<LiveCount> initialCounts;
+    private final List<Subject> subjects;
+    private final Set<String> with;
+    private final Map<Subject, LiveCount> initialCounts = new HashMap<>();
     private StreamedBody.Output out;
     private LiveClient client;
 
     /**
-     * @param first the counts to send immediately
+     * @param first the counts to send immediately; the others follow as soon as they are available
      */
-    EventStream(LiveHub hub, Request request, List<LiveCount> first) {
+    EventStream(LiveHub hub, Request request, List<Subject> subjects, Set<String> with, List<LiveCount> first) {
         this.hub = hub;
         this.request = request;
-        this.initialCounts = first;
+        this.subjects = subjects;
+        this.with = with;
+        first.forEach(count -> initialCounts.put(count.subject(), count));
     }
 
     @Override
@@ -33,12 +40,12 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
         hub.counters().streams().increment();
         client = LiveClient.open(hub, request, out, this);
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
-        if (client.reserve(initialCounts.size()).isPresent()) {
+        if (client.reserve(subjects.size()).isPresent()) {
             // The budget was exhausted after the route checked it. The client reconnects and then receives the error.
             out.end();
             return;
         }
-        initialCounts.forEach(count -> client.watch(count.subject(), false, count.with(), count));
+        subjects.forEach(subject -> client.watch(subject, false, with, initialCounts.get(subject)));
     }
 
     @Override

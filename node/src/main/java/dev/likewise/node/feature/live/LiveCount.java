@@ -88,7 +88,7 @@ final class LiveCount {
                 names, subject, count, Visibility.isHidden(reader, subject, null), with, comments, reactions);
     }
 
-    /** Like {@link #read}, for several subjects, whose values a gateway fetches together. */
+    /** Like {@link #read}, for several subjects, whose values a gateway fetches together. Omits the unavailable ones. */
     static List<LiveCount> readAll(
             SharedServices shared, RegisterReader reader, List<Subject> subjects, Set<String> with) {
         reader.prefetch(subjects);
@@ -96,7 +96,7 @@ final class LiveCount {
             reader.prefetch(subjects.stream().map(Subject::id).toList(), Relation.COMMENT);
         }
         return subjects.stream()
-                .map(subject -> read(shared, reader, subject, with))
+                .flatMap(subject -> reader.ifAvailable(() -> read(shared, reader, subject, with)).stream())
                 .toList();
     }
 
@@ -118,10 +118,6 @@ final class LiveCount {
 
     Subject subject() {
         return subject;
-    }
-
-    Set<String> with() {
-        return with;
     }
 
     boolean hidden() {

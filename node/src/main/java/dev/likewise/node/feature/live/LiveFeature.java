@@ -102,7 +102,7 @@ public final class LiveFeature implements Feature {
         ServiceException.throwIfPresent(hub.subscriptions().check(request.chargedTo(), subjects.size()));
         hub.shared().reader().run(responder, reader -> {
             List<LiveCount> first = LiveCount.readAll(hub.shared(), reader, subjects, with);
-            responder.respond(Response.stream(EVENTS, new EventStream(hub, request, first)));
+            responder.respond(Response.stream(EVENTS, new EventStream(hub, request, subjects, with, first)));
         });
     }
 

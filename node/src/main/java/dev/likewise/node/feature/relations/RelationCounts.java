@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.relations;
 
-import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
@@ -12,17 +11,15 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Response;
+import dev.likewise.node.service.CountReading;
 import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.Visibility;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 
@@ -37,12 +34,20 @@ final class RelationCounts implements PostExtra {
     /**
      * What a caller sees of one target.
      *
-     * @param own the caller's entry; empty for an anonymous caller
-     * @param count empty if it is private
+     * @param own the caller's entry; empty for an anonymous caller, and if it is unavailable
+     * @param count {@link CountReading#UNKNOWN} if it is private or unavailable
+     * @param counted whether the caller may see counts in this relation
      */
-    private record State(Optional<SessionOverlay> own, OptionalLong count) {
-        JsonBytes appendTo(JsonBytes json, boolean hidden) {
-            Responses.count(json, count.orElse(0), hidden || count.isEmpty());
+    private record State(Subject subject, String user, Optional<SessionOverlay> own, long count, boolean counted) {
+        /** @param mayBeHidden false if the count is already known to be visible */
+        CountReading reading(RegisterReader reader, boolean mayBeHidden) {
+            return counted && mayBeHidden
+                    ? CountReading.of(count, reader, subject, user)
+                    : new CountReading(count, !counted);
+        }
+
+        JsonBytes appendTo(JsonBytes json, RegisterReader reader, boolean mayBeHidden) {
+            reading(reader, mayBeHidden).appendTo(json, user != null && own.isEmpty() ? List.of("active") : List.of());
             own.ifPresent(entry -> Responses.active(json, entry));
             return json;
         }
@@ -98,25 +103,24 @@ final class RelationCounts implements PostExtra {
             List<State> states = subjects.stream()
                     .map(subject -> state(reader, subject, user, session, counted))
                     .toList();
+            if (user == null && request.hasPath(RelationsFeature.TARGET)) {
+                states.get(0).reading(reader, true).requireAvailable();
+            }
             JsonBytes json = new JsonBytes(TYPICAL_BYTES * targets.size()).raw('{');
-            body.accept(
-                    json,
-                    (out, i) ->
-                            states.get(i).appendTo(out, counted && Visibility.isHidden(reader, subjects.get(i), user)));
-            Responses.freshness(json, freshness).raw('}');
-            return user == null
-                    ? Response.of(HttpResponseStatus.OK, Responses.anonymous(freshness), json)
-                    : Responses.forUser(json, user, session);
+            body.accept(json, (out, i) -> states.get(i).appendTo(out, reader, true));
+            Responses.freshness(json, reader.reads().freshness(freshness)).raw('}');
+            return Responses.counts(reader, json, user, session);
         });
     }
 
     /** Reads the register before the counter, so that users cannot miss their own write in the count. */
     private static State state(RegisterReader reader, Subject subject, String user, Session session, boolean counted) {
-        LwwRegister register = user == null ? LwwRegister.NEVER : reader.register(new RegisterKey(subject, user));
-        SessionOverlay own = SessionOverlay.of(register, session.tapOn(subject));
-        return new State(
-                user == null ? Optional.empty() : Optional.of(own),
-                counted ? OptionalLong.of(own.count(reader.counterEntries(subject))) : OptionalLong.empty());
+        Optional<SessionOverlay> own = user == null
+                ? Optional.empty()
+                : reader.ifAvailable(() ->
+                        SessionOverlay.of(reader.register(new RegisterKey(subject, user)), session.tapOn(subject)));
+        long count = counted ? CountReading.count(reader, subject, own.orElse(null)) : CountReading.UNKNOWN;
+        return new State(subject, user, own, count, counted);
     }
 
     private static JsonBytes openMember(JsonBytes json, int index, String name) {
@@ -156,7 +160,7 @@ final class RelationCounts implements PostExtra {
             for (int i = 0; i < ofPosts.size(); i++) {
                 states.get(index)
                         .get(i)
-                        .appendTo(openMember(json, i, ofPosts.get(i).name()), hidden)
+                        .appendTo(openMember(json, i, ofPosts.get(i).name()), reader, hidden)
                         .raw('}');
             }
             json.raw('}');

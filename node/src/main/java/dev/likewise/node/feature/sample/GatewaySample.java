@@ -34,6 +34,9 @@ public final class GatewaySample implements SampleExtra.Source {
     /** The approximate memory of one liker in a reply. */
     private static final int LIKER_BYTES = 120;
 
+    /** The client that is charged for a query, and the read that it belongs to. */
+    private record Asker(Client client, FetchedValues values) {}
+
     private final Cells cells;
 
     public GatewaySample(Cells cells) {
@@ -45,58 +48,63 @@ public final class GatewaySample implements SampleExtra.Source {
         long bytesPerRank = (long) query.getPostsCount() * LIKER_BYTES;
         long bytesPerCell =
                 bytesPerRank * Sampler.candidatesMax(query) + query.getFollows().length();
-        return FetchedValues.of(reader.reads())
-                .await(
-                        query,
-                        cells.map().cells().size() * bytesPerCell,
-                        samples -> bytesPerRank * Sampler.SIZE,
-                        () -> cells.withMap(map -> fetch(map, query, client)).thenApply(GatewaySample::decode));
+        FetchedValues values = FetchedValues.of(reader.reads());
+        return values.await(
+                query,
+                cells.map().cells().size() * bytesPerCell,
+                samples -> bytesPerRank * Sampler.SIZE,
+                () -> cells.withMap(map -> fetch(map, query, new Asker(client, values)))
+                        .thenApply(GatewaySample::decode));
     }
 
-    private CompletableFuture<SampleReply> fetch(CellMap map, SampleQuery query, Client client) {
+    private CompletableFuture<SampleReply> fetch(CellMap map, SampleQuery query, Asker asker) {
         Cell first = map.cellOf(0);
         List<Cell> others = new ArrayList<>(map.cells());
         others.remove(first);
         if (query.hasFollows() || others.isEmpty()) {
-            return choose(first, others, query, List.of(), client);
+            return choose(first, others, query, List.of(), asker);
         }
         Cell own = map.cellOf(UserRange.positionOf(query.getViewer()));
         boolean isOther = others.remove(own);
         SampleQuery forOwn =
                 isOther ? query : query.toBuilder().clearPosts().clearHidden().build();
-        return call(own, SampleFeature.CANDIDATES, forOwn, client)
+        return call(own, SampleFeature.CANDIDATES, forOwn, asker)
                 .thenCompose(reply -> choose(
                         first,
                         others,
                         query.toBuilder().setFollows(reply.getFollows()).build(),
                         isOther ? List.of(reply.toBuilder().clearFollows().build()) : List.of(),
-                        client));
+                        asker));
     }
 
     private CompletableFuture<SampleReply> choose(
-            Cell first, List<Cell> remaining, SampleQuery query, List<SampleReply> received, Client client) {
+            Cell first, List<Cell> remaining, SampleQuery query, List<SampleReply> received, Asker asker) {
         return CellResponses.all(remaining.stream()
-                        .map(cell -> call(cell, SampleFeature.CANDIDATES, query, client))
+                        .map(cell -> call(cell, SampleFeature.CANDIDATES, query, asker))
                         .toList())
                 .thenApply(replies -> query.toBuilder()
                         .addAllOthers(received)
                         .addAllOthers(replies)
                         .build())
-                .thenCompose(complete -> call(first, SampleFeature.SAMPLES, complete, client));
+                .thenCompose(complete -> call(first, SampleFeature.SAMPLES, complete, asker));
     }
 
-    private CompletableFuture<SampleReply> call(Cell cell, String path, SampleQuery query, Client client) {
+    private CompletableFuture<SampleReply> call(Cell cell, String path, SampleQuery query, Asker asker) {
         ForwardedRead read = ForwardedRead.newBuilder()
                 .setMethod(HttpMethod.GET.name())
                 .setTarget(path)
-                .setClient(ByteString.copyFrom(client.address()))
+                .setClient(ByteString.copyFrom(asker.client().address()))
                 .setBody(query.toByteString())
                 .build();
         return cells.request(cell, query.getViewer().isEmpty() ? null : query.getViewer(), read)
                 .thenApply(GatewaySample::parse)
-                .exceptionallyCompose(failure -> CellResponses.isUnavailable(failure)
-                        ? CompletableFuture.completedFuture(emptyReply(query))
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure -> {
+                    if (!CellResponses.isUnavailable(failure)) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    asker.values().markPartial();
+                    return CompletableFuture.completedFuture(emptyReply(query));
+                });
     }
 
     private static SampleReply emptyReply(SampleQuery query) {

@@ -235,7 +235,7 @@ class ColdPagesTest {
     }
 
     @Test
-    void readsThatShareACallAllFailWhenItsCellIsLost() {
+    void readsThatShareACallAllEndWithoutCountsWhenItsCellIsLost() {
         Gateway gateway = cells.gateway(config());
         CellLink toB = freezeLinkToB(gateway);
         List<CompletableFuture<HttpResponse<String>>> pages = Stream.generate(
@@ -247,7 +247,10 @@ class ColdPagesTest {
         cells.get("b").close();
         thawed.complete(null);
 
-        assertThat(pages).allMatch(page -> page.join().statusCode() == 503);
+        assertThat(pages)
+                .allSatisfy(page -> assertThat(page.join().body())
+                        .contains("\"unavailable\":[\"count\"]")
+                        .doesNotContain("\"count\":"));
         assertThat(waitingReads(gateway).used()).isZero();
     }
 

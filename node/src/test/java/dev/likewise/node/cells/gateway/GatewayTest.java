@@ -152,14 +152,17 @@ class GatewayTest {
         Gateway other = cells.gateway(cells.config("us").with("count-cache", "1min"));
         String user = users(one, "b", 1).get(0);
         assertThat(count(other, "p", null).json().required("count").longValue()).isZero();
+        Instant cached = Instant.now();
 
         assertThat(like(one, "p", user, "Idempotency-Key", "k").status()).isEqualTo(201);
 
+        Instant liked = Instant.now();
+        await().until(() -> cells.get("b").get("us").view().freshness().asOf().isAfter(liked.plusSeconds(1)));
         assertThat(count(other, "p", null).json().required("count").longValue()).isZero();
         assertThat(Instant.parse(
                         count(other, "p", null).json().required("as_of").textValue()))
                 .as("as_of is no newer than a cached count")
-                .isBefore(Instant.now().minusSeconds(50));
+                .isBefore(cached);
         assertThat(TestJson.members(count(other, "p", user).json())).containsEntry("liked", true);
         assertThat(count(other, "p", user).json().required("count").longValue()).isEqualTo(1);
         assertThat(like(other, "p", user, "Idempotency-Key", "k")
@@ -191,6 +194,7 @@ class GatewayTest {
 
     @Test
     void gatewayFailsOverToAnotherRegionAndOutageAffectsOnlyOneCell() throws Exception {
+        Instant started = Instant.now();
         cells.cell("a", "us");
         TestCluster b = cells.cell("b", "us", "eu");
         Gateway gateway = cells.gateway(cells.config("us").with("count-cache", "100ms"));
@@ -198,6 +202,8 @@ class GatewayTest {
         List<String> ofB = users(gateway, "b", 3);
         assertThat(like(gateway, "p", ofB.get(0)).json().required("version").textValue())
                 .contains("us/us-1");
+        await().until(() -> Stream.of(gateway.view(), b.get("eu").view())
+                .allMatch(view -> view.freshness().asOf().isAfter(started)));
 
         b.stop("us");
         assertThat(like(gateway, "p", ofB.get(1)).json().required("version").textValue())
@@ -206,8 +212,10 @@ class GatewayTest {
 
         b.stop("eu");
         await().until(() -> !gateway.status().cellsNotReached().isEmpty()
-                && gateway.view().freshness().behind().contains("us")
-                && gateway.view().freshness().asOf().equals(Instant.EPOCH));
+                && gateway.view().freshness().behind().contains("us"));
+        Instant down = Instant.now();
+        await().until(() -> cells.get("a").get("us").view().freshness().asOf().isAfter(down.plusMillis(500)));
+        assertThat(gateway.view().freshness().asOf()).isBetween(started, down);
         assertThat(gateway.view().notReady()).isEmpty();
         assertThat(like(gateway, "p", ofB.get(2)).status()).isEqualTo(503);
         assertThat(like(gateway, "p", ofA.get(0)).json().required("count").longValue())

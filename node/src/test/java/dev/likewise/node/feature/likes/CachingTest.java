@@ -56,6 +56,13 @@ public class CachingTest {
     }
 
     @Test
+    void countIsCacheableWhileAMemberHasNeverReported() {
+        running.setFreshness(new Freshness(Instant.EPOCH, new TreeSet<>(List.of("eu")), Map.of()));
+
+        assertThat(header(running.get(LIKES), "Cache-Control")).startsWith("public");
+    }
+
+    @Test
     void publicCountIsCacheableForOneSecond() {
         HttpResponse<String> response = running.get(LIKES);
 

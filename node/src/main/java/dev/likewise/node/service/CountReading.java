@@ -1,0 +1,65 @@
+package dev.likewise.node.service;
+
+import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.Session.SessionOverlay;
+import dev.likewise.node.http.server.JsonBytes;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a read has learned about one count. The count is shown only if all its parts are known, and it is known not to
+ * be hidden.
+ *
+ * @param count {@link #UNKNOWN} if it needs a cell that is unreachable
+ * @param hidden {@code null} in the same case
+ */
+public record CountReading(long count, Boolean hidden) {
+    public static final long UNKNOWN = -1;
+
+    /** @param own the viewer's entry, which may so far exist only in the session; {@code null} for none */
+    public static long count(RegisterReader reader, Subject subject, SessionOverlay own) {
+        PnVector entries =
+                reader.ifAvailable(() -> reader.counterEntries(subject)).orElse(null);
+        return entries == null ? UNKNOWN : own == null ? entries.count() : own.count(entries);
+    }
+
+    /** Reads whether a count is hidden from a viewer, which must follow the read of the count. */
+    public static CountReading of(long count, RegisterReader reader, Subject subject, String viewer) {
+        return new CountReading(
+                count,
+                reader.ifAvailable(() -> Visibility.isHidden(reader, subject, viewer))
+                        .orElse(null));
+    }
+
+    public boolean mayBeHidden() {
+        return hidden == null || hidden;
+    }
+
+    private boolean isAvailable() {
+        return hidden != null && (hidden || count != UNKNOWN);
+    }
+
+    /** Rejects a request that asks for nothing else, so that an HTTP cache can serve its older copy instead. */
+    public void requireAvailable() {
+        if (!isAvailable()) {
+            throw new ServiceException(ErrorCode.NOT_READABLE, "the count is unavailable while a cell is unreachable");
+        }
+    }
+
+    /**
+     * Appends the count or {@code "hidden":true}, and {@code "unavailable":[…]} if anything is.
+     *
+     * @param others what else the same JSON object lacks
+     */
+    public JsonBytes appendTo(JsonBytes json, List<String> others) {
+        if (!isAvailable()) {
+            return Responses.unavailable(
+                    json, Stream.concat(Stream.of("count"), others.stream()).toList());
+        }
+        Responses.count(json, count, hidden);
+        return others.isEmpty() ? json : Responses.unavailable(json.raw(','), others);
+    }
+}

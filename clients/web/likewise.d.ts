@@ -26,7 +26,7 @@ export interface Liker {
 export interface LikeState {
   post: string;
   liked: boolean;
-  /** Null if the count is hidden, or not known yet. */
+  /** Null if the count is hidden, or not known yet. It keeps its last value while a gateway reports it as unavailable. */
   count: number | null;
   /** The formatted count, such as 12.3K. Empty if `count` is null. */
   display: string;
@@ -119,7 +119,7 @@ export class Likewise {
   close(): void;
 }
 
-/** The count of a target. It is absent if it is private or hidden. */
+/** The count of a target. It is absent if it is private, hidden or unavailable. */
 export interface TargetState {
   relation: string;
   target: string;
@@ -131,6 +131,8 @@ export interface TargetState {
   display?: string;
   approx?: boolean;
   hidden?: true;
+  /** The fields that a gateway has omitted because a cell is unreachable. */
+  unavailable?: ('count' | 'active')[];
 }
 
 export interface PageOptions {

@@ -12,10 +12,10 @@ export const words = {
     const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
     if (!name && !hidden) return '';
     const names = [liked && 'you', name].filter(Boolean);
-    const others = hidden ? likers.length - (name ? 1 : 0) : count - names.length;
+    const others = count === null ? likers.length - (name ? 1 : 0) : count - names.length;
     if (names.length === 0) return others > 1 ? 'Liked by several people' : '';
     if (others <= 0) return `Liked by ${names.join(' and ')}`;
-    return `Liked by ${names.join(', ')} and ${hidden ? 'others' : `${displayForm(others)} other${others === 1 ? '' : 's'}`}`;
+    return `Liked by ${names.join(', ')} and ${count === null ? 'others' : `${displayForm(others)} other${others === 1 ? '' : 's'}`}`;
   },
 
   /** Reports that a tap was rolled back or has not been delivered yet. */

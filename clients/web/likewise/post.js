@@ -23,6 +23,7 @@ class Post {
   deferredCount = null; // a count that arrived while a tap was in flight
   error = null; // why the last tap was rolled back, or why the id is invalid
 
+  isPartial = false; // the last lookup lacked something, because a cell is unreachable
   isLikeKnown = false; // the post has been read as this user
   isAheadOfRegion = false; // this region's anonymous counts may not include the user's own tap yet
   reading = false;

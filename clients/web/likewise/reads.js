@@ -103,7 +103,7 @@ export class Reader {
     if (globalThis.document?.hidden) return; // reads resume when the page becomes visible
     const due = this.#readable().filter(({ dueAt }) => dueAt <= this.#options.now()).sort((a, b) => a.dueAt - b.dueAt);
     const needsLookup = (post) => !post.isLikeKnown || post.hidden || post.hiddenFromOthers || post.isAheadOfRegion
-      || isUnsafeInPath(post.id) || this.#isPrivate;
+      || post.isPartial || isUnsafeInPath(post.id) || this.#isPrivate;
     const sizeOf = ({ id }) => encodeURIComponent(id).length + 1; // including a comma
     const batchMax = this.#posts.extras.has('comments') || due.some((post) => post.likers) ? SMALL_BATCH_MAX : BATCH_MAX;
     for (const batch of inBatches(due.filter(needsLookup), sizeOf, QUERY_CHARS_MAX, batchMax)) this.#lookUp(batch);
@@ -118,22 +118,26 @@ export class Reader {
   #lookUp(batch) {
     this.#awaitRead(batch, this.#requestBatch(batch), (post, { posts, retries }, before) => {
       const entry = posts[post.id];
-      if (!isCount(entry)) return false;
+      const lacks = (name) => Array.isArray(entry?.unavailable) && entry.unavailable.includes(name);
+      if (!isCount(entry) && !lacks('count')) return false;
+      post.isPartial = lacks('count') || lacks('liked');
       const hasLiked = typeof entry.liked === 'boolean';
       const isAfterTaps = post.tapResponses === before.tapResponses;
-      if (isAfterTaps && !post.sending && !post.outcomeUnknown) {
+      if (isAfterTaps && !post.sending && !post.outcomeUnknown && !lacks('liked')) {
         post.serverLiked = hasLiked ? entry.liked : retries > 0 && post.serverLiked === true;
         post.ownReaction = entry.mine?.[0];
       }
       if (post.likers && Array.isArray(entry.sample)) post.likers = entry.sample.filter(isObject);
       const isLatest = post.countVersion === before.countVersion;
       const isAhead = entry.by_session === true;
-      if (isLatest || (isAfterTaps && (isAhead || post.isAheadOfRegion))) post.applyCount(entry);
+      if (isCount(entry) && (isLatest || (isAfterTaps && (isAhead || post.isAheadOfRegion)))) post.applyCount(entry);
       // Pushed counts are ignored while the post is ahead, so only a response that is not stale may clear the flag.
       post.isAheadOfRegion = isAhead || (post.isAheadOfRegion && !isLatest);
-      post.isLikeKnown = (hasLiked || post.failedReads >= retries) && post.invalidations === before.invalidations;
-      if (!post.isLikeKnown) post.emit();
-      return post.isLikeKnown;
+      const isAnonymous = !lacks('liked') && post.failedReads >= retries;
+      post.isLikeKnown = (hasLiked || isAnonymous) && post.invalidations === before.invalidations;
+      const isComplete = post.isLikeKnown && !post.isPartial;
+      if (!isComplete) post.emit();
+      return isComplete;
     });
   }
 

@@ -25,6 +25,33 @@ export const tests = {
     equal([states.p.liked, states.p.count, states.q.liked, states.q.count], [true, 7, false, 0]);
   },
 
+  async unavailableCountIsNotZeroAndIsReadAgain() {
+    const { clock, net, client } = world();
+    Object.assign(net.counts, { p: 7, q: 3 });
+    net.liked.add('p');
+    const posts = { p: { unavailable: ['count'], liked: true }, q: { count: 3, liked: false } };
+    net.rules.push((request) => isRead(request) && response(200, { posts }));
+    const states = watching(client, 'p', 'q');
+    await clock.advance(20);
+    equal([states.p.liked, states.p.count, states.p.display, states.p.hidden, states.q.count], [true, null, '', false, 3]);
+    net.rules.length = 0;
+    await clock.advance(POLL);
+    equal([states.p.liked, states.p.count], [true, 7], 'after the outage');
+  },
+
+  async unavailableLikeIsNotReplacedByAnonymousPolls() {
+    const { clock, net, client } = world();
+    net.counts.p = 7;
+    net.liked.add('p');
+    net.rules.push((request) => isRead(request) && response(200, { posts: { p: { unavailable: ['count', 'liked'] } } }));
+    const states = watching(client, 'p');
+    await clock.advance(3 * POLL);
+    equal([states.p.count, net.requests.filter(isPoll).length], [null, 0], 'the user may hide all counts');
+    net.rules.length = 0;
+    await clock.advance(3 * POLL);
+    equal([states.p.liked, states.p.count], [true, 7], 'after the outage');
+  },
+
   async idWithCommaIsOnePost() {
     const { clock, net, client } = world();
     net.counts['a,b/c'] = 3;

@@ -39,7 +39,10 @@ public final class UserOptions extends TokenOption {
 
     /** Returns a message if the node has treated a lookup as anonymous, although a user or a token was given. */
     public Optional<String> ignoredIn(NodeResponse<Map<String, PostLikes>> lookup) {
-        if (!isKnown() || lookup.body().required("posts").elements().next().has("liked")) {
+        if (!isKnown()
+                || lookup.body().required("posts").elements().next().has("liked")
+                || lookup.value().values().stream()
+                        .anyMatch(post -> post.unavailable().contains("liked"))) {
             return Optional.empty();
         }
         return Optional.of(

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
                 + " comments and viewers, if there are any.",
         footer = {
             "",
-            "-q prints only the numbers of likes, one per line.",
+            "-q prints only the numbers of likes, one per line. If a gateway cannot reach a cell, a count may be"
+                    + " 'unavailable', and the command exits with status 3.",
             "",
             "Examples:",
             "  likewise count p1",
@@ -49,6 +50,8 @@ public final class CountCommand extends ClientCommand {
 
     /** The first reaction, unless the setting {@code reactions} names another one. */
     private static final String PLAIN_LIKE = "👍";
+
+    private static final String UNAVAILABLE = "unavailable";
 
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
@@ -87,6 +90,11 @@ public final class CountCommand extends ClientCommand {
         Optional<String> ignored = identity.ignoredIn(lookup);
         ignored.ifPresent(output::warning);
         print(lookup.value(), identity.isKnown() && ignored.isEmpty(), output);
+        if (lookup.value().values().stream().anyMatch(post -> post.unavailable().contains("count"))) {
+            throw new Failure(
+                    ExitCode.UNREACHABLE,
+                    lookup.url() + " cannot reach a cell, so some counts are unavailable; try again later");
+        }
         return ExitCode.OK;
     }
 
@@ -164,7 +172,8 @@ public final class CountCommand extends ClientCommand {
             output.json(Map.of("posts", json));
         } else if (output.isQuiet()) {
             counts.values()
-                    .forEach(counted -> output.line(orHidden(counted.count()).toString()));
+                    .forEach(counted ->
+                            output.line(shown(counted, "count", counted.count()).toString()));
         } else {
             output.table(table(counts, hasUser));
         }
@@ -173,14 +182,17 @@ public final class CountCommand extends ClientCommand {
     /** Omits reactions, comments and viewers if there are none. */
     private static Map<String, Object> json(PostLikes post, boolean hasUser) {
         Map<String, Object> json = new LinkedHashMap<>();
-        if (post.count().isEmpty()) {
+        if (post.hidden()) {
             json.put("hidden", true);
-        } else {
+        } else if (post.count().isPresent()) {
             json.put("count", post.count());
             json.put("display", post.display());
             json.put("approx", post.approx());
         }
-        if (hasUser) {
+        if (!post.unavailable().isEmpty()) {
+            json.put("unavailable", post.unavailable());
+        }
+        if (hasUser && !post.unavailable().contains("liked")) {
             json.put("liked", post.liked());
         }
         if (!post.sample().isEmpty()) {
@@ -205,16 +217,18 @@ public final class CountCommand extends ClientCommand {
     /** Builds the table, with columns for reactions, comments and viewers only if some post has any. */
     private Table table(Map<String, PostLikes> counts, boolean hasUser) {
         Map<String, Function<PostLikes, Object>> entries = new LinkedHashMap<>();
-        entries.put("COUNT", counted -> orHidden(counted.count()));
+        entries.put("COUNT", counted -> shown(counted, "count", counted.count()));
         entries.put("SHOWN", counted -> counted.display().orElse(""));
         if (hasUser) {
-            entries.put("LIKED", counted -> counted.liked() ? "yes" : "no");
+            entries.put(
+                    "LIKED",
+                    counted -> counted.unavailable().contains("liked") ? UNAVAILABLE : counted.liked() ? "yes" : "no");
         }
         if (counts.values().stream().anyMatch(counted -> counted.commentCount().orElse(0) > 0)) {
-            entries.put("COMMENTS", counted -> counted.commentCount().orElse(0));
+            entries.put("COMMENTS", counted -> shown(counted, "comments", counted.commentCount()));
         }
         if (counts.values().stream().anyMatch(counted -> counted.viewers().orElse(0) > 0)) {
-            entries.put("~VIEWERS", counted -> orHidden(counted.viewers()));
+            entries.put("~VIEWERS", counted -> shown(counted, "viewers", counted.viewers()));
         }
         if (counts.values().stream().anyMatch(CountCommand::hasReactions)) {
             entries.put("REACTIONS", counted -> reactions(counted.reactions()));
@@ -229,8 +243,8 @@ public final class CountCommand extends ClientCommand {
         return table;
     }
 
-    private static Object orHidden(OptionalLong number) {
-        return number.isPresent() ? number.getAsLong() : "hidden";
+    private static Object shown(PostLikes post, String name, OptionalLong number) {
+        return number.isPresent() ? number.getAsLong() : post.unavailable().contains(name) ? UNAVAILABLE : "hidden";
     }
 
     /** Returns whether there is any reaction other than a plain like. */

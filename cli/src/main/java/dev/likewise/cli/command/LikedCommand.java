@@ -45,6 +45,9 @@ public final class LikedCommand extends ClientCommand {
         identity.ignoredIn(lookup).ifPresent(message -> {
             throw Failure.rejected(message);
         });
+        if (lookup.value().values().stream().anyMatch(post -> post.unavailable().contains("liked"))) {
+            throw new Failure(ExitCode.UNREACHABLE, lookup.url() + " cannot reach the user's cell; try again later");
+        }
         Map<String, Boolean> liked = new LinkedHashMap<>();
         lookup.value().forEach((post, likes) -> liked.put(post, likes.liked()));
         if (output.isJson()) {

@@ -50,6 +50,27 @@ class ReadCommandsTest {
     }
 
     @Test
+    void unavailableValuesAreNeitherZeroNorHiddenNorNo() {
+        us.responding(request -> Reply.json("""
+                {"posts":{"p1":{"count":4,"display":"4","approx":false,"unavailable":["liked"]},
+                          "p2":{"unavailable":["count","liked"]}},
+                 "as_of":"2027-01-01T00:00:00.000Z","behind":[]}"""));
+
+        CommandRun table = CommandRun.of("count", "p1", "p2", "--user", "u1", "--url", us.url());
+        CommandRun json = CommandRun.of("count", "p1", "p2", "--user", "u1", "--json", "--url", us.url());
+        CommandRun liked = CommandRun.of("liked", "p1", "p2", "--user", "u1", "--url", us.url());
+
+        assertThat(table.out().replaceAll(" +", " ").lines())
+                .containsExactly("POST COUNT SHOWN LIKED", "p1 4 4 unavailable", "p2 unavailable unavailable");
+        assertThat(table.err()).contains("some counts are unavailable").hasLineCount(1);
+        assertThat(json.out())
+                .contains("\"p2\":{\"unavailable\":[\"count\",\"liked\"]}")
+                .hasLineCount(1);
+        assertThat(liked.out()).isEmpty();
+        assertThat(List.of(table, json, liked)).allMatch(run -> run.exitCode() == ExitCode.UNREACHABLE);
+    }
+
+    @Test
     void countFromAJoiningNodeHasAWarning() {
         us.responding(request -> fresh("1970-01-01T00:00:00.000Z", "[]"));
 

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  * What a feed shows of one post. The components after {@code behind} are empty unless the lookup has asked for their
  * {@link UserClient.Detail}.
  *
- * @param count the number of likes; empty if the author or the user hides it
+ * @param count the number of likes; empty if the author or the user hides it, or if it is unavailable
  * @param display the count rounded for display, such as {@code 12.3K}
  * @param approx whether {@code display} is rounded
- * @param liked whether the user likes the post; false without a user
+ * @param liked whether the user likes the post; false without a user, and if that is unavailable
  * @param asOf the count includes the taps of all regions up to this time
  * @param behind the regions whose writes are more than five seconds late
  * @param reactions the number of users for each reaction
@@ -32,6 +32,8 @@ import java.util.stream.Stream;
  * @param relations the state of the post in each relation whose targets are posts
  * @param viewers the number of unique viewers, with a standard error of 0.8%
  * @param sample up to three other likers: those whom the user follows, and then the newest
+ * @param unavailable what a gateway has omitted because a cell is unreachable: {@code count}, {@code liked}, {@code
+ *     comments} or {@code viewers}
  */
 public record PostLikes(
         OptionalLong count,
@@ -46,7 +48,8 @@ public record PostLikes(
         List<Comment> comments,
         Map<String, RelationState> relations,
         @JsonProperty("viewers_approx") OptionalLong viewers,
-        List<Liker> sample) {
+        List<Liker> sample,
+        List<String> unavailable) {
     private static final int POSTS_MAX = 200;
     private static final int DETAILED_POSTS_MAX = 50;
 
@@ -58,6 +61,12 @@ public record PostLikes(
         comments = List.copyOf(comments);
         relations = Map.copyOf(relations);
         sample = List.copyOf(sample);
+        unavailable = List.copyOf(unavailable);
+    }
+
+    /** Returns whether the author or the user hides the count. A count that is only unavailable is not hidden. */
+    public boolean hidden() {
+        return count.isEmpty() && !unavailable.contains("count");
     }
 
     /** Returns the maximum number of posts in one request. */

@@ -53,7 +53,11 @@ public final class RelationClient {
         return transport.send(request.as(user).asNewTap(), RelationResult::of);
     }
 
-    /** Returns the count of each target and whether the user has it, in the given order. */
+    /**
+     * Returns the count of each target and whether the user has it, in the given order.
+     *
+     * @throws UnavailableException also if the user's cell is unreachable, so that a block is never reported as absent
+     */
     public Map<String, RelationState> lookup(Collection<String> targets) {
         return await(lookupAsync(targets));
     }
@@ -62,8 +66,14 @@ public final class RelationClient {
     public CompletableFuture<Map<String, RelationState>> lookupAsync(Collection<String> targets) {
         // Commas separate the ids in a query even if they are encoded.
         boolean hasComma = targets.stream().anyMatch(target -> target.contains(","));
-        return Transport.inChunks(
-                targets, hasComma ? 1 : LOOKUP_TARGETS_MAX, hasComma ? this::readOne : this::readMany);
+        return Transport.inChunks(targets, hasComma ? 1 : LOOKUP_TARGETS_MAX, hasComma ? this::readOne : this::readMany)
+                .thenApply(states -> {
+                    if (states.values().stream()
+                            .anyMatch(state -> state.unavailable().contains("active"))) {
+                        throw new UnavailableException("the user's cell is unreachable", null, null);
+                    }
+                    return states;
+                });
     }
 
     private CompletableFuture<Map<String, RelationState>> readOne(List<String> chunk) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -82,6 +83,29 @@ class RetryTest {
         assertThat(headers("Likewise-Tap-Time").get(1))
                 .isNotNull()
                 .isEqualTo(headers("Likewise-Tap-Time").get(0));
+    }
+
+    @Test
+    void partialPageNamesWhatIsUnavailable() {
+        node.play(respond(200, """
+                {"posts":{"p":{"unavailable":["count"],"liked":true},"q":{"hidden":true,"liked":false}},
+                 "as_of":"2027-01-01T00:00:00.000Z","behind":["us"]}"""));
+
+        Map<String, PostLikes> page = client().as("ann").lookup(List.of("p", "q"));
+
+        assertThat(page.get("p").count()).isEmpty();
+        assertThat(page.get("p").liked()).isTrue();
+        assertThat(page.get("p").unavailable()).containsExactly("count");
+        assertThat(page.values()).extracting(PostLikes::hidden).containsExactly(false, true);
+    }
+
+    @Test
+    void unavailableEntryOfARelationIsNotReportedAsAbsent() {
+        node.play(respond(200, "{\"targets\":{\"bob\":{\"hidden\":true,\"unavailable\":[\"active\"]}}}"));
+
+        assertThatThrownBy(() -> client().as("ann").relation("blocks").lookup(List.of("bob")))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("cell is unreachable");
     }
 
     @Test

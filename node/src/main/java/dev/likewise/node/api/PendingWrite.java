@@ -137,6 +137,11 @@ public final class PendingWrite extends Input.LocalWrite {
     }
 
     @Override
+    public boolean wasHeld() {
+        return request.age().held();
+    }
+
+    @Override
     public long statedMicros() {
         return request.age().statedMicros();
     }

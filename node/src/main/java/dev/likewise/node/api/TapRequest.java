@@ -61,10 +61,12 @@ public record TapRequest(
      * @param readAt the time at which the node read the tap from its connection
      * @param predecessor see {@link PendingWrite#predecessor}
      * @param statedMicros see {@link PendingWrite#statedMicros}; if it is not 0, {@code micros} is not 0 either
+     * @param held see {@link PendingWrite#wasHeld}
      */
-    public record Age(long micros, long arrivedAfter, long readAt, HybridTimestamp predecessor, long statedMicros) {
+    public record Age(
+            long micros, long arrivedAfter, long readAt, HybridTimestamp predecessor, long statedMicros, boolean held) {
         public Age(long micros, long arrivedAfter, long readAt) {
-            this(micros, arrivedAfter, readAt, HybridTimestamp.ZERO, 0);
+            this(micros, arrivedAfter, readAt, HybridTimestamp.ZERO, 0, false);
         }
 
         /** Returns when the user tapped, by {@link System#nanoTime}. */
@@ -81,12 +83,19 @@ public record TapRequest(
         /** Returns the age of a tap that states its time. Both arguments are microseconds since the Unix epoch. */
         public static Age stated(long tappedMicros, long nowMicros) {
             long now = System.nanoTime();
-            return new Age(Math.max(1, nowMicros - tappedMicros), now, now, HybridTimestamp.ZERO, tappedMicros);
+            return new Age(Math.max(1, nowMicros - tappedMicros), now, now, HybridTimestamp.ZERO, tappedMicros, false);
         }
 
         /** Returns a copy with the age that the client has reported. */
         public Age withMillis(long millis) {
-            return new Age(TimeUnit.MILLISECONDS.toMicros(millis), arrivedAfter, readAt);
+            return new Age(TimeUnit.MILLISECONDS.toMicros(millis), arrivedAfter, readAt, predecessor, 0, held);
+        }
+
+        /** Returns the age of a tap that has been held back until now, since a {@link System#nanoTime}. */
+        public Age heldSince(long nanos) {
+            return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - nanos) > PendingWrite.NEGLIGIBLE_WAIT_MICROS
+                    ? new Age(micros, arrivedAfter, nanos, predecessor, statedMicros, true)
+                    : this;
         }
     }
 
@@ -109,7 +118,8 @@ public record TapRequest(
                 age.arrivedAfter,
                 age.readAt,
                 HybridTimestamp.max(earlier.age.predecessor, written),
-                age.statedMicros);
+                age.statedMicros,
+                age.held);
         return new TapRequest(key, like, strict, lastTap, ordered, idempotencyKey, fence, reaction, reactionImplied);
     }
 

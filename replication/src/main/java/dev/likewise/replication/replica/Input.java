@@ -160,7 +160,7 @@ public sealed interface Input {
             return ageMicros > 0 ? ageMicros + waitedMicros : 0;
         }
 
-        /** How long a tap without an age has waited for the step. A tap that arrived during this time supersedes it. */
+        /** How long a tap without an age has waited for the step. A remote tap during this time supersedes it. */
         public final long waitedMicros() {
             return ageMicros > 0 ? 0 : waitedMicros;
         }
@@ -190,6 +190,11 @@ public sealed interface Input {
         /** Records how long the write was queued. The driver calls this before the step, on the same thread. */
         public final void setWaited(long micros) {
             waitedMicros = micros;
+        }
+
+        /** Whether the tap has waited outside the queue, for example for a token's key, so that local taps could pass it. */
+        public boolean wasHeld() {
+            return false;
         }
 
         /**

@@ -42,9 +42,6 @@ final class WriteApplier {
     /** The real times, in ticks, of recent taps that were stamped in the future by a fast clock. Oldest first. */
     private final Map<RegisterKey, Long> futureTaps = new LinkedHashMap<>();
 
-    /** The highest stamp that a clock, a session or a fence has raised above the arrival of its tap. */
-    private HybridTimestamp raisedUntil = HybridTimestamp.ZERO;
-
     WriteApplier(
             ReplicaId self,
             HybridClock clock,
@@ -179,14 +176,9 @@ final class WriteApplier {
         }
         HybridTimestamp arrived =
                 tap.waitedMicros() == 0 ? now : HybridTimestamp.min(now, limit).minusMicros(tap.waitedMicros());
-        if (isOvertaken(tap, arrived, old, limit)) {
-            return Stamp.NEVER;
-        }
-        HybridTimestamp stamped = HybridTimestamp.max(arrived, earliestTime(tap, old, floor, limit));
-        if (stamped.micros() > time.wallMicros() - tap.waitedMicros() && stamped.micros() <= limit.micros()) {
-            raisedUntil = HybridTimestamp.max(raisedUntil, stamped);
-        }
-        return new Stamp(stamped, self);
+        return isOvertaken(tap, arrived, old, limit)
+                ? Stamp.NEVER
+                : new Stamp(HybridTimestamp.max(arrived, earliestTime(tap, old, floor, limit)), self);
     }
 
     /**
@@ -243,21 +235,17 @@ final class WriteApplier {
     /**
      * Whether the user tapped again while this tap was waiting. A tap in the session cannot overtake it, because the
      * user made that one earlier. A tap below the fence may be this same tap, applied by a home node that did not
-     * respond. A local tap that arrived first must keep its place, although its stamp can be later than its arrival.
+     * respond. Local taps keep their order, whatever their stamps, unless this one was held back.
      */
     private boolean isOvertaken(Input.LocalWrite tap, HybridTimestamp arrived, LwwRegister old, HybridTimestamp limit) {
         HybridTimestamp last = old.stamp().time();
-        if (tap.waitedMicros() == 0
-                || last.compareTo(limit) > 0
-                || lastKnownTime(tap).compareTo(last) >= 0) {
-            return false;
-        }
-        if (!old.stamp().replica().equals(self)) {
-            return last.compareTo(arrived) > 0;
-        }
-        HybridTimestamp latestArrival =
-                last.compareTo(raisedUntil) <= 0 ? limit.minusMicros(tap.waitedMicros()) : arrived;
-        return last.micros() - latestArrival.micros() > Input.LocalWrite.NEGLIGIBLE_WAIT_MICROS;
+        boolean isNewer = old.stamp().replica().equals(self)
+                ? tap.wasHeld() && last.micros() - arrived.micros() > Input.LocalWrite.NEGLIGIBLE_WAIT_MICROS
+                : last.compareTo(arrived) > 0;
+        return tap.waitedMicros() > 0
+                && isNewer
+                && last.compareTo(limit) <= 0
+                && lastKnownTime(tap).compareTo(last) < 0;
     }
 
     /** Returns the latest time that a tap is known to follow. */

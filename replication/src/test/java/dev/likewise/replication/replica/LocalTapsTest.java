@@ -205,13 +205,13 @@ class LocalTapsTest {
         assertThat(takeWaited(9_000, Steps.like("p", "u"), 2_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
-    /** A tap that has waited briefly is stamped with the time of its step, which is after the next tap has arrived. */
+    /** The first tap has a late stamp, because it waited in transit or behind others at a gateway. */
     @Test
     void lastQueuedTapWins() {
-        take(3_100, Steps.like("p", "u"));
+        take(5_000, Steps.like("p", "u"));
 
         assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_999_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_000_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
         assertThat(a.register(KEY).present()).isTrue();
     }
 
@@ -224,10 +224,17 @@ class LocalTapsTest {
     }
 
     @Test
-    void waitingTapLosesToALocalTapThatArrivedLater() {
+    void heldTapLosesToALocalTapThatArrivedLater() {
+        Input.LocalWrite held = new Input.LocalWrite(KEY, true, HybridTimestamp.ZERO, 0) {
+            @Override
+            public boolean wasHeld() {
+                return true;
+            }
+        };
         take(3_101, Steps.unlike("p", "u"));
 
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(takeWaited(9_000, held, 6_000_000).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(takeWaited(9_000, held, 5_999_000).kind()).isEqualTo(WriteResult.Kind.CHANGED);
     }
 
     private static Input.LocalWrite stated(boolean present, long millis) {

@@ -29,6 +29,7 @@ public final class ForwardedTaps {
                 .setStrict(tap.strict())
                 .setAgeMicros(tap.age().micros())
                 .setStatedMicros(tap.age().statedMicros())
+                .setHeld(tap.age().held())
                 .setReactionImplied(tap.reactionImplied())
                 .setPredecessor(tap.age().predecessor().packed())
                 .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(
@@ -74,7 +75,8 @@ public final class ForwardedTaps {
                         now,
                         readAt,
                         new HybridTimestamp(received.getPredecessor()),
-                        received.getStatedMicros()),
+                        received.getStatedMicros(),
+                        received.getHeld()),
                 key,
                 fence,
                 received.hasReaction() ? received.getReaction() : TapRequest.NO_REACTION,

@@ -347,8 +347,9 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     private Age age(long ageMillis, Optional<Double> tappedAt) {
         long now = System.nanoTime();
-        long arrivedAt = now - verifiedAtNanos < BACKLOG_NANOS ? verifyingSinceNanos : now;
-        return shared.ages().age(ageMillis, tappedAt, new Age(0, socket.readAfter(), arrivedAt));
+        Age arrival = new Age(0, socket.readAfter(), now);
+        boolean isBacklog = now - verifiedAtNanos < BACKLOG_NANOS;
+        return shared.ages().age(ageMillis, tappedAt, isBacklog ? arrival.heldSince(verifyingSinceNanos) : arrival);
     }
 
     private void tap(String post, String id, boolean like, Optional<String> reactionName, Age age) {

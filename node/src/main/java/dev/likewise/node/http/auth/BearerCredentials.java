@@ -76,7 +76,9 @@ public final class BearerCredentials implements Credentials {
             next.run();
             return;
         }
+        long since = System.nanoTime();
         identify(token, requester, caller -> {
+            request.heldSince(since);
             request.setCaller(callerOf(request, caller));
             next.run();
         });

@@ -41,7 +41,7 @@ public final class Request {
     private final HttpHeaders headers;
     private final InetAddress client;
     private final HttpServer server;
-    private final Age arrival;
+    private Age arrival;
     private volatile Client chargedTo;
     private Caller caller = Caller.ANONYMOUS;
     private byte[] body = NO_BODY;
@@ -288,6 +288,11 @@ public final class Request {
      */
     public Age arrival() {
         return arrival;
+    }
+
+    /** Records that the request has waited for its credentials since a {@link System#nanoTime}. */
+    public void heldSince(long nanos) {
+        arrival = arrival.heldSince(nanos);
     }
 
     Router.Resource resource() {

@@ -222,6 +222,22 @@ class DelayedTapOrderTest {
     }
 
     @Test
+    void replayedLineHasNoEffectOnANewOne() {
+        String like = "\"key\":\"a\"";
+        String laugh = "\"key\":\"c\",\"reaction\":\"😂\"";
+        batch(lines(1, "p", "like", like) + lines(1, "r", "like", laugh));
+        batch(lines(1, "q", "like", "\"key\":\"q\"") + lines(1, "r", "like", "\"reaction\":\"👍\""));
+
+        batch(lines(1, "p", "unlike", "\"key\":\"b\"") + lines(1, "p", "like", like));
+        batch(lines(1, "q", "like", "\"key\":\"q\"")
+                + lines(1, "q", "unlike", "\"tapped_at\":" + (System.currentTimeMillis() + 1)));
+        batch(lines(1, "r", "like", laugh) + lines(1, "r", "like", "\"key\":\"d\""));
+
+        assertThat(List.of(count("p"), count("q"))).containsExactly(0L, 0L);
+        assertThat(kindOf(RegisterKey.like("r", "u0"))).isZero();
+    }
+
+    @Test
     void allLinesLoseToANewerTap() {
         String old = "\"age_ms\":600000";
         batch(lines(1, "p", "like", "\"age_ms\":0"));

@@ -115,8 +115,10 @@ final class BatchRoute implements Route {
         private record Line(int number, TapRequest tap, TapOutcome originalOutcome) {
             /** Returns this line with the effect of an earlier one of the same register followed by this one. */
             Line replacing(Line earlier) {
-                TapRequest both = tap.replacing(earlier.tap).after(earlier.tap, earlier.originalOutcome);
-                return new Line(number, both, originalOutcome);
+                boolean wasWritten = earlier.originalOutcome != null
+                        && earlier.originalOutcome.kind() != TapOutcome.Effect.SUPERSEDED;
+                TapRequest both = wasWritten ? tap : tap.replacing(earlier.tap);
+                return new Line(number, both.after(earlier.tap, earlier.originalOutcome), originalOutcome);
             }
         }
 
@@ -266,8 +268,15 @@ final class BatchRoute implements Route {
             return age.micros() > 0 ? nowMicros - age.micros() : Long.MAX_VALUE;
         }
 
-        /** Only records the key of the earlier line, so that it has no effect if it is retried in another batch. */
+        /**
+         * Only records the key of the earlier line, so that it has no effect if it is retried in another batch. A replay
+         * writes nothing, so it cannot replace a new line.
+         */
         private Line replace(Line earlier, Line later) {
+            if (later.originalOutcome() != null && earlier.originalOutcome() == null) {
+                replaced.put(later.number(), later);
+                return earlier;
+            }
             replaced.put(earlier.number(), earlier);
             if (earlier.originalOutcome() == null
                     && earlier.tap().idempotencyKey().isPresent()) {

@@ -39,8 +39,11 @@ final class WriteApplier {
     private final CountLaneValues lane;
     private final CellRange range;
 
-    /** The real times, in ticks, of recent taps that were stamped in the future by a fast clock. Oldest first. */
-    private final Map<RegisterKey, Long> futureTaps = new LinkedHashMap<>();
+    /** Recent taps that a fast clock, here or at a client, has stamped in the future. Oldest first. */
+    private final Map<RegisterKey, FutureTap> futureTaps = new LinkedHashMap<>();
+
+    /** A stamp, and the ticks at which its tap claims to have been made and at which it was applied. */
+    private record FutureTap(HybridTimestamp time, long tappedAt, long appliedAt) {}
 
     WriteApplier(
             ReplicaId self,
@@ -187,7 +190,8 @@ final class WriteApplier {
      */
     private Stamp stampStated(
             Input.LocalWrite tap, LwwRegister old, HybridTimestamp floor, HybridTimestamp now, Now time) {
-        HybridTimestamp plausible = clock.limit(time.wallMicros() + Input.LocalWrite.STATED_AHEAD_MAX_MICROS);
+        // A stated time may be ahead of the node that accepted it, whose clock may be as far ahead of this one.
+        HybridTimestamp plausible = clock.limit(time.wallMicros() + 2 * Input.LocalWrite.STATED_AHEAD_MAX_MICROS);
         if (HybridTimestamp.max(old.stamp().time(), floor).compareTo(plausible) > 0) {
             // A wrong clock has made that stamp, so it does not tell which tap was the later one.
             return isAfterFutureTap(tap, time) ? new Stamp(earliestTime(tap, old, floor, now), self) : Stamp.NEVER;
@@ -208,8 +212,10 @@ final class WriteApplier {
             HybridTimestamp limit,
             Now time) {
         HybridTimestamp session = HybridTimestamp.min(tap.session(), limit);
-        if (old.stamp().time().compareTo(limit) > 0
-                && tap.session().compareTo(old.stamp().time()) <= 0) {
+        FutureTap last = futureTaps.get(tap.key());
+        boolean isFuture = old.stamp().time().compareTo(limit) > 0
+                || (last != null && last.time().equals(old.stamp().time()));
+        if (isFuture && tap.session().compareTo(old.stamp().time()) <= 0) {
             boolean isLater = tap.predecessor().equals(old.stamp().time()) || isAfterFutureTap(tap, time);
             return isLater ? new Stamp(earliestTime(tap, old, floor, limit), self) : Stamp.NEVER;
         }
@@ -259,8 +265,10 @@ final class WriteApplier {
      * Whether a late tap happened after the tap whose stamp is in the future. True if that tap is no longer tracked.
      */
     private boolean isAfterFutureTap(Input.LocalWrite tap, Now now) {
-        Long last = futureTaps.get(tap.key());
-        return last == null || tappedAt(tap, now) > last;
+        FutureTap last = futureTaps.get(tap.key());
+        return last == null
+                || tappedAt(tap, now)
+                        > (tap.statedMicros() > 0 ? last.tappedAt() : Math.min(last.tappedAt(), last.appliedAt()));
     }
 
     private static long tappedAt(Input.LocalWrite tap, Now now) {
@@ -270,8 +278,10 @@ final class WriteApplier {
 
     private void rememberFutureTap(Input.LocalWrite tap, LwwRegister register, Now now) {
         futureTaps.remove(tap.key());
-        if (register.stamp().time().compareTo(clock.limit(now.wallMicros())) > 0) {
-            futureTaps.put(tap.key(), tappedAt(tap, now));
+        HybridTimestamp time = register.stamp().time();
+        HybridTimestamp present = HybridTimestamp.min(clock.latest(), clock.limit(now.wallMicros()));
+        if (time.micros() > Math.max(now.wallMicros(), present.micros())) {
+            futureTaps.put(tap.key(), new FutureTap(time, tappedAt(tap, now), now.ticks()));
             if (futureTaps.size() > FUTURE_TAPS_MAX) {
                 futureTaps.remove(futureTaps.keySet().iterator().next());
             }

@@ -16,6 +16,8 @@ import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.wire.DeltaBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalTapsTest {
     private static final ReplicaId B = TestReplica.id("b");
@@ -258,6 +260,22 @@ class LocalTapsTest {
         take(0, stated(false, 4_000));
         assertThat(take(1, stated(true, 3_999)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(take(2, stated(true, 4_001)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {300, 4_500})
+    void tapWithAnAgeIsComparedWithTheArrivalOfATimeThatIsAhead(long ahead) {
+        take(1_000, stated(true, 1_000 + ahead));
+
+        assertThat(take(1_100, Steps.tap(KEY, false, 200_000)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
+        assertThat(take(1_100, Steps.tap(KEY, false, 30_000)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
+    }
+
+    @Test
+    void statedTimeFromAPeerWinsAtANodeWhoseClockIsSlow() {
+        receive(register(HybridTimestamp.ofMicros(Steps.at(9_900).wallMicros()), false, Credits.NONE));
+
+        assertThat(take(10, stated(true, -60_000)).kind()).isEqualTo(WriteResult.Kind.SUPERSEDED);
     }
 
     @Test

@@ -10,7 +10,7 @@ export const words = {
   /** Names one liker. User ids are rarely names, so it mentions only users for whom `nameOf` returns a name. */
   likedBy({ count, hidden, liked, likers }, nameOf = () => null) {
     const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
-    if (!name && !hidden) return '';
+    if (!hidden && (!name || count === null)) return '';
     const names = [liked && 'you', name].filter(Boolean);
     const others = count === null ? likers.length - (name ? 1 : 0) : count - names.length;
     if (names.length === 0) return others > 1 ? 'Liked by several people' : '';

@@ -210,6 +210,7 @@ export const tests = {
     equal([result(false), result(true), result(false, 'u7', 'u8', 'u9'), result(true, 'u7', 'u8', 'u9')],
       ['', 'Liked by you', 'Liked by several people', 'Liked by you and others']);
     equal(words.likedBy({ hidden: false, liked: true, likers: [] }), '', 'beside a count');
+    equal(words.likedBy({ count: null, hidden: false, liked: true, likers: [{ user: 'Al' }] }, String), '', 'without a count');
   },
 
   async labelAttributeNamesButton() {

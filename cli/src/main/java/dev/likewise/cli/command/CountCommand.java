@@ -260,6 +260,9 @@ public final class CountCommand extends ClientCommand {
                         + (liker.reaction().equals(PLAIN_LIKE) ? "" : " " + liker.reaction())
                         + (liker.followed() ? " (followed)" : ""))
                 .collect(Collectors.joining(", "));
+        if (!names.isEmpty() && post.unavailable().contains("count")) {
+            return names + " and possibly others";
+        }
         long others = post.count().orElse(0) - post.sample().size();
         return names.isEmpty() || others <= 0 ? names : names + " and " + Text.count(others, "other");
     }

@@ -14,6 +14,9 @@ public final class TapAges {
     /** Browsers know the nodes' clocks only to the second, so a smaller difference does not indicate a delay. */
     private static final long ESTIMATE_ERROR_MILLIS = 2_000;
 
+    /** A smaller number is a time in seconds, or no time at all. */
+    private static final long SECONDS_MAX = 10_000_000_000L;
+
     private final ServerView view;
     private final Clock clock;
 
@@ -66,12 +69,15 @@ public final class TapAges {
 
     private void requireRecent(String name, double millis, long now) {
         long limit = view.tapAgeLimitMillis() + AHEAD_MAX_MILLIS;
-        if (millis <= 0 || now - millis > limit) {
+        if (millis < SECONDS_MAX) {
+            throw ServiceException.field(
+                    name, name + ": invalid time (expected: milliseconds since 1970, such as " + now + ")");
+        }
+        if (now - millis > limit) {
             throw ServiceException.field(
                     name,
-                    name + (millis <= 0 ? ": invalid time" : ": too long ago")
-                            + " (expected: milliseconds since 1970, at most " + limit + " before this node's " + now
-                            + "; use likewise import for older taps)");
+                    name + ": too long ago (expected: at most " + limit + " ms before this node's " + now
+                            + "; check both clocks, and use likewise import for older taps)");
         }
     }
 }

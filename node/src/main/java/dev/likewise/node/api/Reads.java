@@ -53,6 +53,12 @@ public interface Reads {
     }
 
     /**
+     * Lets this read on a gateway use parts of counts that had already expired when their cell became unreachable. The
+     * response must then report {@link #freshness}.
+     */
+    default void allowOutdatedCounts() {}
+
+    /**
      * Returns the freshness of the counts that a read has obtained. On a gateway, they can include old parts.
      *
      * @param before {@link ServerView#freshness} before the read

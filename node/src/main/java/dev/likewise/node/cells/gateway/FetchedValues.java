@@ -77,6 +77,7 @@ public final class FetchedValues implements Reads {
     private final Map<Object, Object> results = new HashMap<>();
     private long resultBytes;
     private boolean isPartial;
+    private boolean allowsOutdated;
     private long oldestPartMicros = Long.MAX_VALUE;
     private long runBeganNanos = System.nanoTime();
 
@@ -122,7 +123,7 @@ public final class FetchedValues implements Reads {
 
     private Total available(Total total) {
         for (int i = 0; i < total.parts.length; i++) {
-            if (total.parts[i].isUnavailable()) {
+            if (total.parts[i].isUnavailable() || (total.parts[i].isOutdated() && !allowsOutdated)) {
                 throw unreachable(total.map.cells().get(i));
             }
         }
@@ -142,6 +143,11 @@ public final class FetchedValues implements Reads {
     @Override
     public boolean isPartial() {
         return isPartial;
+    }
+
+    @Override
+    public void allowOutdatedCounts() {
+        allowsOutdated = true;
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
  * @param atNanos when the part arrived
  * @param asOfMicros the {@code as_of} that the node had reported before it read the part
  * @param isPushed whether every change is pushed for as long as the link is up
+ * @param isOutdated whether the part had already expired when its cell became unreachable
  */
 record Part(
         PnVector counterEntries,
@@ -25,13 +26,15 @@ record Part(
         long number,
         long atNanos,
         long asOfMicros,
-        BooleanSupplier isPushed) {
+        BooleanSupplier isPushed,
+        boolean isOutdated) {
 
     /** Stands for a cell that contributes nothing to a subject. It is never cached. */
-    static final Part NONE = new Part(PnVector.EMPTY, LwwRegister.NEVER, null, 0, 0, Long.MAX_VALUE, () -> false);
+    static final Part NONE =
+            new Part(PnVector.EMPTY, LwwRegister.NEVER, null, 0, 0, Long.MAX_VALUE, () -> false, false);
 
     /** Stands for a part that is unknown because its cell is unreachable. It is never cached. */
-    static final Part UNAVAILABLE = new Part(PnVector.EMPTY, LwwRegister.NEVER, null, -1, 0, 0, () -> false);
+    static final Part UNAVAILABLE = new Part(PnVector.EMPTY, LwwRegister.NEVER, null, -1, 0, 0, () -> false, false);
 
     /** Decodes the parts of these subjects, which have just arrived on a link. */
     static List<Part> decode(Parts sent, List<Subject> subjects, CellLink link, long asOfMicros) {
@@ -47,7 +50,8 @@ record Part(
                     sent.getNumber(),
                     now,
                     asOfMicros,
-                    () -> false));
+                    () -> false,
+                    false));
         }
         return parts;
     }
@@ -57,7 +61,11 @@ record Part(
     }
 
     Part pushedWhile(BooleanSupplier condition) {
-        return new Part(counterEntries, flag, link, number, atNanos, asOfMicros, condition);
+        return new Part(counterEntries, flag, link, number, atNanos, asOfMicros, condition, isOutdated);
+    }
+
+    Part outdated() {
+        return new Part(counterEntries, flag, link, number, atNanos, asOfMicros, isPushed, true);
     }
 
     /** Returns the version to keep when another one arrives, which is this one if the other was only delayed. */

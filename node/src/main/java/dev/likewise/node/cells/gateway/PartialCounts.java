@@ -177,7 +177,9 @@ final class PartialCounts {
             return Part.UNAVAILABLE;
         }
         long knownNanos = part.isPushed().getAsBoolean() ? part.link().lastMessageNanos() : part.atNanos();
-        boolean wasFresh = cells.lastServingNanos(cell) - knownNanos < freshNanos;
-        return wasFresh || !subject.relation().isFlag() ? part : Part.UNAVAILABLE;
+        if (cells.lastServingNanos(cell) - knownNanos < freshNanos) {
+            return part;
+        }
+        return subject.relation().isFlag() ? Part.UNAVAILABLE : part.outdated();
     }
 }

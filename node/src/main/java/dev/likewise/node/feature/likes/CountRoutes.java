@@ -120,6 +120,7 @@ final class CountRoutes {
                 Session session,
                 List<PostExtra> with,
                 Client client) {
+            reader.reads().allowOutdatedCounts();
             reader.prefetch(posts, Relation.LIKE, Relation.HIDES_COUNT);
             with.forEach(extra -> extra.prefetch(reader, posts, user));
             ownLikes = user == null

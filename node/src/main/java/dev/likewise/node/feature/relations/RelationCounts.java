@@ -98,6 +98,7 @@ final class RelationCounts implements PostExtra {
                 targets.stream().map(target -> new Subject(relation, target)).toList();
         Freshness freshness = shared.services().view().freshness();
         shared.reader().respondCold(responder, reader -> {
+            reader.reads().allowOutdatedCounts();
             reader.prefetch(counted ? subjects : List.of());
             reader.prefetchRegisters(targets, user, relation);
             List<State> states = subjects.stream()

@@ -217,6 +217,27 @@ class CellOutageTest {
     }
 
     @Test
+    @Timeout(60)
+    void responsesWithoutAsOfOmitAnOutdatedCount() throws Exception {
+        Client.of(cells.gateway("us"), "b", 1).like("known");
+        watch("cold");
+        stop("b");
+
+        try (RedisSocket redis = new RedisSocket(gateway.redisAddress().orElseThrow())) {
+            redis.send("MGET known cold|SCARD known|EXISTS known").expect("*2|$-1|$1|2");
+            assertThat(List.of(redis.line(), redis.line())).allMatch(line -> line.startsWith("-TRYAGAIN"));
+        }
+        try (Stream<String> lines = anybody.stream("/v1/likes/stream?posts=known,cold")) {
+            assertThat(lines.filter(line -> line.startsWith("data:")).iterator().next())
+                    .contains("\"post\":\"cold\"");
+        }
+        for (JsonNode response :
+                List.of(ofA.json("POST", "/v1/posts/known/likes", ""), ofA.get("/v1/me/likes/known"))) {
+            assertThat(TestJson.members(response)).containsEntry("unavailable", List.of("count"));
+        }
+    }
+
+    @Test
     void gatewayThatStartsDuringTheOutageDatesItsResponses() {
         Instant before = Instant.now().minusSeconds(60);
         stop("b");
@@ -232,6 +253,7 @@ class CellOutageTest {
     @Test
     @Timeout(60)
     void streamStartsWithTheKnownCountsAndSendsTheOthersLater() {
+        watch("known");
         stop("b");
 
         try (Stream<String> lines = anybody.stream("/v1/likes/stream?posts=cold,known")) {
@@ -251,6 +273,7 @@ class CellOutageTest {
 
     @Test
     void redisReturnsTheKnownCountsOfSeveralKeys() throws Exception {
+        watch("known");
         stop("b");
 
         try (RedisSocket redis = new RedisSocket(gateway.redisAddress().orElseThrow())) {

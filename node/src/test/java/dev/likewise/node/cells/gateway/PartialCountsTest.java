@@ -24,7 +24,7 @@ class PartialCountsTest {
 
     private static Part part(CellLink link, long number, long count, long atNanos) {
         PnVector entries = PnVector.of(ReplicaId.parse("us/a/1"), CounterEntry.ofNet(count));
-        return new Part(entries, LwwRegister.NEVER, link, number, atNanos, 0, () -> false);
+        return new Part(entries, LwwRegister.NEVER, link, number, atNanos, 0, () -> false, false);
     }
 
     private static long keep(PartialCounts parts, CellLink link, long number, long count) {

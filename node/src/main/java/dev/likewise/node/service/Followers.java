@@ -84,7 +84,7 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
     public boolean mayAdd(RegisterKey key) {
         boolean allowed = !isReflexive(key) && !(guards(key.subject()) && isBlocked(reader, key));
         if (allowed) {
-            recheckAdmitted(key);
+            recheckLater(key);
         }
         return allowed;
     }
@@ -104,7 +104,7 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
         Function<RegisterReader, List<RegisterKey>> read = from ->
                 new Blocks(from, Optional.of(keys.get(0).subject().id()), null).visible(keys, RegisterKey::element);
         Consumer<List<RegisterKey>> done = found -> {
-            found.forEach(this::recheckAdmitted);
+            found.forEach(this::recheckLater);
             admitted.accept(found);
         };
         List<RegisterKey> known = reader.inMemory(read);
@@ -131,8 +131,11 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
     @Override
     public void changedAll() {}
 
-    /** The check waits a second longer than replication requires, so that it does not precede the write. */
-    private void recheckAdmitted(RegisterKey key) {
+    /**
+     * Checks an entry once all writes so far have replicated. It waits a second longer, so that it does not precede a
+     * write that has just been admitted. Never blocks.
+     */
+    public void recheckLater(RegisterKey key) {
         recheck(key, HybridTimestamp.ofMicros(1_000 * services.clock().millis() + SECOND_MICROS));
     }
 

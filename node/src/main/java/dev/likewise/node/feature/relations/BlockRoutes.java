@@ -5,6 +5,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
@@ -65,37 +66,49 @@ record BlockRoutes(SharedServices shared) {
         boolean adds = request.method().equals(HttpMethod.PUT);
         RegisterKey key = new RegisterKey(new Subject(relation, account(request)), request.pathId(OTHER));
         Admission.requireAnotherUser(key);
-        Stream<RegisterUpdate> removals = adds && relation == Relation.BLOCKS ? removals(request) : Stream.empty();
-        write(
-                request,
-                responder,
-                Stream.concat(Stream.of(RegisterUpdate.set(key, adds)), removals)
-                        .toList());
+        List<RegisterUpdate> removals = adds && relation == Relation.BLOCKS ? removals(request) : List.of();
+        shared.writer()
+                .write(
+                        request,
+                        responder,
+                        List.of(RegisterUpdate.set(key, adds)),
+                        result -> endFollows(request, responder, removals));
+    }
+
+    /** The block is already durable, so a removal that fails is left to the background check. */
+    private void endFollows(Request request, Responder responder, List<RegisterUpdate> removals) {
+        if (removals.isEmpty()) {
+            responder.respond(Responses.noContent());
+            return;
+        }
+        Requester lenient = responder.onRejection(problem -> {
+            removals.forEach(removal -> shared.followers().recheckLater(removal.key()));
+            responder.respond(Responses.noContent());
+        });
+        lenient.guard(() -> shared.writer()
+                .writeNow(request, lenient, removals, result -> responder.respond(Responses.noContent())));
     }
 
     /** {@code DELETE /v1/me/followers/{other}}. */
     void removeFollower(Request request, Responder responder) {
-        List<RegisterUpdate> removals = removals(request).toList();
+        List<RegisterUpdate> removals = removals(request);
         shared.services().writes().requireInThisCell(request.pathId(OTHER));
         if (removals.isEmpty()) {
             throw new ServiceException(
                     ErrorCode.NOT_FOUND, "users have no followers here (expected: a node with --relation follows)");
         }
-        write(request, responder, removals);
+        shared.writer().write(request, responder, removals, result -> responder.respond(Responses.noContent()));
     }
 
     /** An absent entry is removed too, because its tombstone wins over an earlier follow that has not replicated yet. */
-    private Stream<RegisterUpdate> removals(Request request) {
+    private List<RegisterUpdate> removals(Request request) {
         String user = account(request);
         return shared.followers().entries(request.pathId(OTHER), user).stream()
-                .map(key -> RegisterUpdate.set(key, false));
+                .map(key -> RegisterUpdate.set(key, false))
+                .toList();
     }
 
     private String account(Request request) {
         return shared.services().credentials().requireAccount(request);
-    }
-
-    private void write(Request request, Responder responder, List<RegisterUpdate> writes) {
-        shared.writer().write(request, responder, writes, result -> responder.respond(Responses.noContent()));
     }
 }

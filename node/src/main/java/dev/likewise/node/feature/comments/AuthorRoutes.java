@@ -95,11 +95,16 @@ final class AuthorRoutes {
         if (row.isReply() || row.status() != CommentStatus.VISIBLE) {
             throw new ServiceException(ErrorCode.CONFLICT, "only a visible top-level comment can be pinned");
         }
-        if (!discussion.pins().contains(id) && discussion.pins().size() >= Discussion.PINS_MAX) {
+        List<String> pins = discussion
+                .commentsWithPins()
+                .filter(discussion::occupiesPin)
+                .map(Discussion.CommentRow::id)
+                .toList();
+        if (!pins.contains(id) && pins.size() >= Discussion.PINS_MAX) {
             throw new ServiceException(
                     ErrorCode.CONFLICT,
                     "the post has " + Discussion.PINS_MAX + " pinned comments; unpin one first: "
-                            + String.join(", ", discussion.pins()));
+                            + String.join(", ", pins));
         }
     }
 

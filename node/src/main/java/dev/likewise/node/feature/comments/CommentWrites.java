@@ -100,12 +100,12 @@ public record CommentWrites(Discussion discussion) {
         return new RegisterKey(Subject.reports(row.id()), discussion.viewer());
     }
 
-    /** Pins a comment, after removing the pins of comments that have been hidden or deleted concurrently. */
+    /** Pins a comment, after removing the pins of comments that are hidden, deleted or by a blocked user. */
     public List<RegisterUpdate> pin(String id) {
         List<RegisterUpdate> writes = new ArrayList<>();
         discussion
                 .commentsWithPins()
-                .filter(row -> row.status() != CommentStatus.VISIBLE)
+                .filter(row -> !discussion.occupiesPin(row))
                 .forEach(row -> writes.add(RegisterUpdate.set(RegisterKey.pin(discussion.post(), row.id()), false)));
         writes.add(RegisterUpdate.set(RegisterKey.pin(discussion.post(), id), true));
         return writes;

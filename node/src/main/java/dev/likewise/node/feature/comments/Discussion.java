@@ -193,6 +193,12 @@ public final class Discussion {
         return pins;
     }
 
+    /** Returns whether a pinned comment counts toward {@link #PINS_MAX}, which one that others cannot see does not. */
+    boolean occupiesPin(CommentRow row) {
+        return row.status() == CommentStatus.VISIBLE
+                && !new Blocks(reader, author(), null).hides(row.comment().author());
+    }
+
     /** Returns the comments that have a pin, regardless of their status. */
     Stream<CommentRow> commentsWithPins() {
         Subject pinned = Subject.pins(post);

@@ -47,6 +47,22 @@ class BlocksTest extends SingleNodeFixture {
         assertThat(transcript(site.post(node, owner))).containsExactlyElementsOf(expected);
     }
 
+    @Test
+    void pinsOfABlockedUserMakeRoomForOthers() {
+        for (int i = 0; i < Discussion.PINS_MAX; i++) {
+            author.call("PUT", comments(post) + "/" + troll.comment(post, "boo " + i) + "/pin")
+                    .is(204);
+        }
+        String pin = comments(post) + "/" + guest.comment(post, "hello") + "/pin";
+        author.call("PUT", pin).is(409);
+
+        block(author, "troll");
+        author.call("PUT", pin).is(204);
+
+        unblock(author, "troll");
+        assertThat(author.get(comments(post)).findValuesAsText("pinned")).containsOnlyOnce("true");
+    }
+
     /** Makes every kind of write to a post, and returns the responses to them and to the reads that follow. */
     private List<String> transcript(String target) {
         String base = "/v1/posts/" + target;

@@ -1,10 +1,12 @@
 package dev.likewise.node.service;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -38,6 +41,9 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
     private static final Duration RECHECK_INTERVAL = Duration.ofMillis(200);
     private static final long SECOND_MICROS = 1_000_000;
 
+    /** A region that is not {@linkplain Freshness#behind behind} has delivered all writes of this age, with a margin. */
+    private static final long CATCH_UP_MICROS = 6 * SECOND_MICROS;
+
     /** About 20 MB of heap. An entry that finds no room is checked when a list skips it. */
     private static final int RECHECKS_MAX = 100_000;
 
@@ -49,6 +55,10 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
 
     /** The entries to check again, each once the replication of all regions has reached this time. */
     private final Map<RegisterKey, HybridTimestamp> rechecks = new ConcurrentHashMap<>();
+
+    // While as_of stands still, the worker checks each entry early: once, and again whenever other regions are behind.
+    private Set<String> lastBehind = Set.of();
+    private long checkedEarlyMicros;
 
     Followers(Services services, RegisterReader reader, Relations relations, Visibility visibility) {
         this.services = services;
@@ -82,15 +92,13 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
 
     /** Returns whether any register may be added, as far as the rules between users are concerned. Blocks. */
     public boolean mayAdd(RegisterKey key) {
-        boolean allowed = !isReflexive(key) && !(guards(key.subject()) && isBlocked(reader, key));
+        boolean allowed = !isReflexive(key)
+                && !(guards(key.subject())
+                        && Blocks.exists(reader, key.subject().id(), key.element()));
         if (allowed) {
             recheckLater(key);
         }
         return allowed;
-    }
-
-    private static boolean isBlocked(RegisterReader reader, RegisterKey entry) {
-        return Blocks.exists(reader, entry.subject().id(), entry.element());
     }
 
     /**
@@ -148,36 +156,61 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
     }
 
     /**
-     * Returns the write that removes an entry, if its user is blocked. It is dated {@code asOf}, because the block may
+     * Returns the write that removes an entry, if its user is blocked. It is dated {@code as_of}, because the block may
      * have ended since then in another region, and a follow after that must win. Blocks.
+     *
+     * <p>An outage anywhere stops {@code as_of}. The region that admitted the entry therefore waits only for itself and
+     * for the region of the block, and then dates the removal directly after the entry.
+     *
+     * @param region the local region
      */
-    public static Optional<BackdatedWrite> removal(RegisterReader reader, RegisterKey entry, HybridTimestamp asOf) {
-        return isBlocked(reader, entry) && reader.register(entry).present()
-                ? Optional.of(new BackdatedWrite(entry, 0, asOf))
-                : Optional.empty();
+    public static Optional<BackdatedWrite> removal(
+            RegisterReader reader, RegisterKey entry, String region, Freshness freshness, long nowMicros) {
+        LwwRegister block = reader.register(
+                new RegisterKey(new Subject(Relation.BLOCKS, entry.subject().id()), entry.element()));
+        LwwRegister follow = block.present() ? reader.register(entry) : LwwRegister.NEVER;
+        if (!follow.present()) {
+            return Optional.empty();
+        }
+        HybridTimestamp asOf = freshness.asOfTimestamp();
+        HybridTimestamp afterFollow = follow.stamp().time().next();
+        boolean isDecided = follow.stamp().replica().region().equals(region)
+                && afterFollow.micros() <= nowMicros - CATCH_UP_MICROS
+                && !freshness.behind().contains(region)
+                && !freshness.behind().contains(block.stamp().replica().region());
+        return Optional.of(new BackdatedWrite(entry, 0, isDecided ? HybridTimestamp.max(asOf, afterFollow) : asOf));
     }
 
     private boolean removeBlocked() throws InterruptedException {
-        HybridTimestamp asOf = services.view().freshness().asOfTimestamp();
+        long nowMicros = 1_000 * services.clock().millis();
+        Freshness freshness = services.view().freshness();
+        HybridTimestamp asOf = freshness.asOfTimestamp();
+        long fromMicros = freshness.behind().equals(lastBehind) ? checkedEarlyMicros : 0;
+        lastBehind = freshness.behind();
+        checkedEarlyMicros = nowMicros - CATCH_UP_MICROS;
         Writes writes = services.writes().delegate();
-        List<RegisterKey> due = rechecks.keySet().stream()
-                .filter(key -> rechecks.get(key).compareTo(asOf) <= 0)
-                .toList();
-        for (RegisterKey key : due) {
-            rechecks.remove(key);
+        for (RegisterKey key : List.copyOf(rechecks.keySet())) {
+            HybridTimestamp due = rechecks.get(key);
+            if (due.compareTo(asOf) <= 0) {
+                rechecks.remove(key);
+            } else if (due.micros() <= fromMicros || due.micros() > checkedEarlyMicros) {
+                continue;
+            }
             if (!writes.range().contains(key)) {
                 continue;
             }
             try {
-                for (WriteResult result : BackdatedWrites.write(
-                        writes, removal(reader, key, asOf).stream().toList())) {
+                Optional<BackdatedWrite> removal =
+                        removal(reader, key, services.view().regionName(), freshness, nowMicros);
+                for (WriteResult result :
+                        BackdatedWrites.write(writes, removal.stream().toList())) {
                     if (result.register().present()) {
                         recheck(key, result.register().stamp().time().next());
                     }
                 }
             } catch (ServiceException | StoreException e) {
                 LOG.debug("Could not check a follower against the blocks; will retry", e);
-                recheck(key, HybridTimestamp.ofMicros(asOf.micros() + SECOND_MICROS));
+                recheck(key, HybridTimestamp.max(due, HybridTimestamp.ofMicros(asOf.micros() + SECOND_MICROS)));
             }
         }
         return !rechecks.isEmpty();

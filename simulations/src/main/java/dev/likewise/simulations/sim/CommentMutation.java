@@ -83,6 +83,18 @@ enum CommentMutation implements Mutation {
         public HybridTimestamp blocksKnownUntil(HybridTimestamp asOf, HybridTimestamp now) {
             return HybridTimestamp.ZERO;
         }
+
+        @Override
+        public boolean awaitsAllRegions() {
+            return true;
+        }
+    },
+    /** A blocked follower stays for as long as any region is unreachable. */
+    UNRELATED_REGION_AWAITED(Detector.scenario("blocks-and-follows-during-an-outage")) {
+        @Override
+        public boolean awaitsAllRegions() {
+            return true;
+        }
     },
     /** A node removes a follow for a block whose end it has not received yet. */
     UNBLOCK_NOT_AWAITED(Detector.scenario("blocks-and-follows-across-partitions")) {

@@ -166,6 +166,11 @@ interface Mutation {
         return asOf;
     }
 
+    /** Returns whether a node removes a blocked follower only when {@code as_of} has passed the follow. */
+    default boolean awaitsAllRegions() {
+        return false;
+    }
+
     /** A page of the change feed. */
     default ChangeBatch changes(ClusterReader reader, ClusterPosition after, int limit) {
         return reader.page(after, limit);

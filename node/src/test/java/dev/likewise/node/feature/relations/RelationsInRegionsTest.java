@@ -92,6 +92,32 @@ class RelationsInRegionsTest {
     }
 
     @Test
+    void followThatRacedWithABlockIsRemovedWhileAThirdRegionIsDown() {
+        Node us = start("us", "follows");
+        Node eu = start("eu", "follows");
+        start("ap", "follows");
+        site.cluster.awaitConverged();
+        site.cluster.stop("ap");
+        Site.partition(us, "eu");
+        for (String user : List.of("late", "forgiven")) {
+            site.as(us, "star").call("PUT", "/v1/me/blocked/" + user).is(204);
+        }
+        site.as(us, "star").call("DELETE", "/v1/me/blocked/forgiven").is(204);
+        site.as(eu, "forgiven").call("PUT", FOLLOW).is(201);
+        site.as(eu, "late").call("PUT", FOLLOW).is(201);
+
+        Site.heal(us, "eu");
+        site.cluster.awaitConverged();
+
+        for (Node node : List.of(eu, us)) {
+            eventually(
+                    () -> assertThat(site.as(node, "").get(COUNT).get("count")).hasToString("1"));
+        }
+        assertThat(site.as(us, "reader").get(COUNT + "/users").findValuesAsText("user"))
+                .containsExactly("forgiven");
+    }
+
+    @Test
     void relationIsAddedInARollingRestart() {
         Node us = start("us", "follows");
         Node eu = start("eu");

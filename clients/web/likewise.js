@@ -77,7 +77,6 @@ export class Likewise {
     transport.start();
   }
 
-  /** The token with the user's latest taps, which accompanies each request. Code that taps by other means may use it. */
   get session() {
     return this.#transport.session;
   }
@@ -92,7 +91,6 @@ export class Likewise {
     return this.#posts.get(id).state();
   }
 
-  /** Calls the listener with the post's state, now and after each change, until the returned function is called. */
   watch(id, listener, { likers = false } = {}) {
     const post = this.#posts.get(id);
     if (likers) this.#reader.addLikers(post);
@@ -134,7 +132,6 @@ export class Likewise {
     };
   }
 
-  /** Like `unlike` and `toggle`, resolves to the post's state once no tap is pending. `error` reports a rollback. */
   like(id, reaction) {
     return this.#taps.tap(this.#posts.get(id), true, reaction);
   }

@@ -12,10 +12,10 @@ export const words = {
     const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
     if (!hidden && (!name || count === null)) return '';
     const names = [liked && 'you', name].filter(Boolean);
-    const others = count === null ? likers.length - (name ? 1 : 0) : count - names.length;
+    const others = hidden ? likers.length - (name ? 1 : 0) : count - names.length;
     if (names.length === 0) return others > 1 ? 'Liked by several people' : '';
     if (others <= 0) return `Liked by ${names.join(' and ')}`;
-    return `Liked by ${names.join(', ')} and ${count === null ? 'others' : `${displayForm(others)} other${others === 1 ? '' : 's'}`}`;
+    return `Liked by ${names.join(', ')} and ${hidden ? 'others' : `${displayForm(others)} other${others === 1 ? '' : 's'}`}`;
   },
 
   /** Reports that a tap was rolled back or has not been delivered yet. */
@@ -108,12 +108,7 @@ function attach(loading, ...given) {
 
 let sheet;
 
-/**
- * Defines `<like-button post="…">`, a toggle button whose accessible name includes the count. The attribute `label`
- * replaces the word "Like" in that name. If a tap is rolled back, the button shows a note and fires `likewise-rejected`
- * with the problem. Calling this again rebinds the existing buttons to the new client. `options` may override each of
- * `words`.
- */
+/** Defines `<like-button post="…">`. Calling this again rebinds the existing buttons to the new client. */
 export function defineLikeButton(initialClient, { name = 'like-button', ...given } = {}) {
   define(name, [initialClient, given], (element, currentClient) => {
     if (!sheet) (sheet = new CSSStyleSheet()).replaceSync(STYLE);

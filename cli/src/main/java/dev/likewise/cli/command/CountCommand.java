@@ -16,6 +16,8 @@ import dev.likewise.client.PostLikes;
 import dev.likewise.client.UserClient.Detail;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +75,8 @@ public final class CountCommand extends ClientCommand {
 
     @Mixin
     UserOptions identity;
+
+    private record Counts(Map<String, Object> posts, Instant asOf, List<String> behind) {}
 
     public CountCommand(Shell shell) {
         super(shell);
@@ -169,7 +173,8 @@ public final class CountCommand extends ClientCommand {
         if (output.isJson()) {
             Map<String, Object> json = new LinkedHashMap<>();
             counts.forEach((post, counted) -> json.put(post, json(counted, hasUser)));
-            output.json(Map.of("posts", json));
+            PostLikes oldest = Collections.min(counts.values(), Comparator.comparing(PostLikes::asOf));
+            output.json(new Counts(json, oldest.asOf(), oldest.behind()));
         } else if (output.isQuiet()) {
             counts.values()
                     .forEach(counted ->

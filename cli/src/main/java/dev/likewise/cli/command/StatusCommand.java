@@ -440,7 +440,7 @@ public final class StatusCommand extends ClientCommand {
 
     private static String link(Peer peer) {
         String lag = peer.lagDeltas() == 0
-                ? "caught up"
+                ? (peer.isUp() ? "caught up" : "nothing to send")
                 : "behind by " + Text.count(peer.lagDeltas(), "delta") + ", " + Text.seconds(peer.lagSeconds());
         return peer.replica() + " " + PeersCommand.state(peer) + ", " + (peer.isIdentified() ? lag : "never contacted");
     }

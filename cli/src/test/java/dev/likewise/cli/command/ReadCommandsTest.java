@@ -146,7 +146,7 @@ class ReadCommandsTest {
         us.likes().tap("us", "u1", "p1", true);
 
         assertThat(CommandRun.of("count", "p1", "--url", us.url(), "--json").out())
-                .isEqualTo("{\"posts\":{\"p1\":{\"count\":1,\"display\":\"1\",\"approx\":false}}}\n");
+                .startsWith("{\"posts\":{\"p1\":{\"count\":1,\"display\":\"1\",\"approx\":false}},\"as_of\":");
     }
 
     @Test
@@ -165,7 +165,8 @@ class ReadCommandsTest {
 
         assertThat(CommandRun.of("count", "p1", "-q", "--url", us.url()).out()).isEqualTo("hidden\n");
         assertThat(CommandRun.of("count", "p1", "--json", "--url", us.url()).out())
-                .isEqualTo("{\"posts\":{\"p1\":{\"hidden\":true}}}\n");
+                .isEqualTo(
+                        "{\"posts\":{\"p1\":{\"hidden\":true}},\"as_of\":\"2026-01-31T09:30:00.000Z\",\"behind\":[]}\n");
     }
 
     @Test

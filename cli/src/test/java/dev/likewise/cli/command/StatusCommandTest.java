@@ -125,6 +125,15 @@ public class StatusCommandTest {
     }
 
     @Test
+    void aLinkThatIsDownIsNeverCaughtUp() {
+        us.responding(request -> request.path().equals("/v1/admin/peers")
+                ? Reply.json(PEERS.replace("\"up\"", "\"down\""))
+                : respond(request));
+
+        assertThat(run("status").lines()).contains("link        eu/eu-1/0b down, nothing to send");
+    }
+
+    @Test
     void oneNodeShowsItsWholeRegion() {
         members = MEMBERS.replace("ap-1", "us-3").replace("\"ap", "\"us");
         status = withSibling("region", "region", true, true);

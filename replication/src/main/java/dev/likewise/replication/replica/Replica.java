@@ -374,6 +374,12 @@ public final class Replica implements Stepper {
                 state));
     }
 
+    /** Returns the latest time that a correct clock can show. An implausible wall clock says nothing about it. */
+    private HybridTimestamp latestCorrectTime(StepState step) {
+        long wallMicros = step.now.wallMicros();
+        return WriteApplier.isPlausible(wallMicros) ? clock.limit(wallMicros) : clock.latest();
+    }
+
     /** An idle shard still persists its clock, so that its peers learn that they are up to date. */
     private boolean isClockOld(long wallMicros) {
         return WriteApplier.isPlausible(wallMicros)
@@ -443,7 +449,7 @@ public final class Replica implements Stepper {
 
         @Override
         public void peerDown(Input.PeerDown down) {
-            peers.down(down.peer(), clock.limit(step.now.wallMicros()));
+            peers.down(down.peer(), latestCorrectTime(step));
             digests.linkChanged(step, down.peer());
         }
 
@@ -455,7 +461,7 @@ public final class Replica implements Stepper {
             range.members(members);
             rollbacks.members(members);
             members.retired().stream().filter(peer -> !acceptsFrom(peer)).forEach(peer -> {
-                peers.removeRetired(peer, clock.limit(step.now.wallMicros()));
+                peers.removeRetired(peer, latestCorrectTime(step));
                 lane.removeOrigin(step, peer);
             });
         }

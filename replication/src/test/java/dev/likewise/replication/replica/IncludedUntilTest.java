@@ -6,6 +6,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
@@ -68,6 +69,17 @@ class IncludedUntilTest {
     void implausibleClockIsNotPersisted() {
         assertThat(step(5 * SECOND, new Input.Tick()).commit()).isEmpty();
         assertThat(replica.view().includedUntil()).isEqualTo(HybridTimestamp.ZERO);
+    }
+
+    @Test
+    void implausibleClockDoesNotLowerTheWatermarkOfAPeerThatGoesDown() {
+        ReplicaId peer = ReplicaId.of("us", "n1", "1");
+        HybridTimestamp reported = HybridTimestamp.ofMicros(NOON);
+        step(NOON, new Input.PeerUp(peer, new PeerView(VersionVector.EMPTY, VersionVector.EMPTY, reported)));
+        step(NOON + SECOND, new Input.Tick());
+
+        assertThat(step(5 * SECOND, new Input.PeerDown(peer)).view().receivedUntil())
+                .containsEntry(peer, reported);
     }
 
     private static Input.LocalWrite like() {

@@ -64,12 +64,12 @@ public final class Node implements AutoCloseable {
         this.regions = regions;
         // A later instance must listen on the same ports, even if the operating system chose them.
         this.config = first.config
-                .with("http", HostPort.advertised(first.http.httpAddress()))
-                .with("admin", HostPort.advertised(first.http.adminAddress()))
+                .with("http", HostPort.numeric(first.http.httpAddress()))
+                .with("admin", HostPort.numeric(first.http.adminAddress()))
                 .with(
                         "redis",
-                        first.redisAddress().stream().map(HostPort::advertised).toArray(String[]::new))
-                .with("gossip", HostPort.advertised(first.gossipAddress));
+                        first.redisAddress().stream().map(HostPort::numeric).toArray(String[]::new))
+                .with("gossip", HostPort.numeric(first.gossipAddress));
     }
 
     /**

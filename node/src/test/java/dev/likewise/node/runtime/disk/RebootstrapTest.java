@@ -14,8 +14,10 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.store.Tampering;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,6 +113,21 @@ class RebootstrapTest {
             awaitTotals(150, us, again);
             likes(again, 150, 160);
             awaitTotals(160, us, again);
+        }
+    }
+
+    @Test
+    void wildcardAddressIsKept() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            cluster.bootstrap("us");
+            ReplicaId old = rollBack(cluster, cluster.bootstrap("eu"));
+            int port = FreePorts.next();
+            Node again =
+                    cluster.start(cluster.config("eu").with("insecure", "true").with("gossip", "0.0.0.0:" + port));
+
+            awaitNewIncarnation(again, old);
+            assertThat(again.gossipAddress().getAddress()).matches(InetAddress::isAnyLocalAddress);
+            assertThat(again.gossipAddress().getPort()).isEqualTo(port);
         }
     }
 

@@ -12,6 +12,8 @@ import dev.likewise.node.testing.TestSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,27 @@ public class CorsTest {
                     .response();
             assertThat(foreign.header("access-control-allow-origin")).isNull();
             assertThat(foreign.header("vary")).isEqualTo("Origin");
+        }
+    }
+
+    @Test
+    void everyDocumentedHeaderCanBeSentOrRead() {
+        try (RunningNode running = allowing(APP);
+                RawClient client = running.raw()) {
+            String readable = client.request("GET", "/v1/regions", "Origin: " + APP)
+                    .response()
+                    .header("access-control-expose-headers");
+            String sendable = client.request(
+                            "OPTIONS", "/v1/regions", "Origin: " + APP, "Access-Control-Request-Method: GET")
+                    .response()
+                    .header("access-control-allow-headers");
+
+            assertThat(Pattern.compile("Likewise-[A-Z][A-Za-z-]*")
+                            .matcher(running.get("/openapi.yaml").body())
+                            .results()
+                            .map(MatchResult::group))
+                    .isNotEmpty()
+                    .isSubsetOf((readable + ", " + sendable).split(", "));
         }
     }
 

@@ -450,6 +450,10 @@ public final class GatewayLinks implements Feature, CountWatch {
                 }
             } catch (StoreException e) {
                 close("the store could not be read");
+            } catch (RuntimeException e) {
+                // Heartbeats on a link that no longer pushes would make the gateway's counts look current.
+                close("a push has failed");
+                throw e;
             }
             pushing.set(false);
             schedulePush();

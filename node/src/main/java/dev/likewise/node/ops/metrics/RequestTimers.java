@@ -31,7 +31,13 @@ import java.util.stream.Stream;
  */
 final class RequestTimers implements RequestObserver, Monitored {
     private static final List<HttpMethod> METHODS = List.of(
-            HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.PUT, HttpMethod.DELETE, HttpMethod.OPTIONS);
+            HttpMethod.GET,
+            HttpMethod.HEAD,
+            HttpMethod.POST,
+            HttpMethod.PUT,
+            HttpMethod.PATCH,
+            HttpMethod.DELETE,
+            HttpMethod.OPTIONS);
     private static final String OTHER = "other";
     /** The histogram buckets, which must include the latency limit of each {@link ErrorBudget}. */
     private static final Duration[] BOUNDS = LongStream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000)

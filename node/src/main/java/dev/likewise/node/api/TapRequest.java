@@ -138,7 +138,9 @@ public record TapRequest(
 
     /** Returns a copy with a different reaction, which may be {@link #NO_REACTION}. */
     public TapRequest withReaction(int kind) {
-        return new TapRequest(key, like, strict, lastTap, age, idempotencyKey, fence, kind, false);
+        return kind == reaction && !reactionImplied
+                ? this
+                : new TapRequest(key, like, strict, lastTap, age, idempotencyKey, fence, kind, false);
     }
 
     /**

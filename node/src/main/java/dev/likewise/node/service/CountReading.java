@@ -21,9 +21,14 @@ public record CountReading(long count, Boolean hidden) {
 
     /** @param own the viewer's entry, which may so far exist only in the session; {@code null} for none */
     public static long count(RegisterReader reader, Subject subject, SessionOverlay own) {
-        PnVector entries =
-                reader.ifAvailable(() -> reader.counterEntries(subject)).orElse(null);
-        return entries == null ? UNKNOWN : own == null ? entries.count() : own.count(entries);
+        // This runs for each post of a page, so it avoids the allocations of RegisterReader.ifAvailable.
+        try {
+            PnVector entries = reader.counterEntries(subject);
+            return own == null ? entries.count() : own.count(entries);
+        } catch (ServiceException e) {
+            RegisterReader.throwUnlessUnavailable(e);
+            return UNKNOWN;
+        }
     }
 
     /** Reads whether a count is hidden from a viewer, which must follow the read of the count. */
@@ -34,17 +39,13 @@ public record CountReading(long count, Boolean hidden) {
                         .orElse(null));
     }
 
-    public boolean mayBeHidden() {
-        return hidden == null || hidden;
-    }
-
-    private boolean isAvailable() {
+    private static boolean isAvailable(long count, Boolean hidden) {
         return hidden != null && (hidden || count != UNKNOWN);
     }
 
     /** Rejects a request that asks for nothing else, so that an HTTP cache can serve its older copy instead. */
     public void requireAvailable() {
-        if (!isAvailable()) {
+        if (!isAvailable(count, hidden)) {
             throw new ServiceException(ErrorCode.NOT_READABLE, "the count is unavailable while a cell is unreachable");
         }
     }
@@ -55,7 +56,12 @@ public record CountReading(long count, Boolean hidden) {
      * @param others what else the same JSON object lacks
      */
     public JsonBytes appendTo(JsonBytes json, List<String> others) {
-        if (!isAvailable()) {
+        return append(json, count, hidden, others);
+    }
+
+    /** Like {@link #appendTo}, for a page, which keeps its readings in arrays. */
+    public static JsonBytes append(JsonBytes json, long count, Boolean hidden, List<String> others) {
+        if (!isAvailable(count, hidden)) {
             return Responses.unavailable(
                     json, Stream.concat(Stream.of("count"), others.stream()).toList());
         }

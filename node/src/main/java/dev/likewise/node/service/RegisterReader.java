@@ -131,10 +131,14 @@ public final class RegisterReader {
         try {
             return Optional.of(read.get());
         } catch (ServiceException e) {
-            if (e.code() != ErrorCode.NOT_READABLE) {
-                throw e;
-            }
+            throwUnlessUnavailable(e);
             return Optional.empty();
+        }
+    }
+
+    static void throwUnlessUnavailable(ServiceException e) {
+        if (e.code() != ErrorCode.NOT_READABLE) {
+            throw e;
         }
     }
 

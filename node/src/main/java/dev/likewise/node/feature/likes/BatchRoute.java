@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BinaryOperator;
 
 /**
  * {@code POST /v1/likes:batch}: lets a back end submit the taps of many users, one per line. A busy node rejects a
@@ -241,6 +242,7 @@ final class BatchRoute implements Route {
         private void submitLastLines() {
             long nowMicros = services.clock().millis() * 1_000;
             lines.sort(Comparator.comparingLong(line -> timeOf(line.tap().age(), nowMicros)));
+            BinaryOperator<Line> replace = this::replace;
             for (Line line : lines) {
                 if (inFlightElsewhere.contains(line.tap().key())) {
                     reject(
@@ -248,7 +250,7 @@ final class BatchRoute implements Route {
                             new ServiceException(
                                     ErrorCode.TAP_IN_FLIGHT, "another line for this user and post is still in flight"));
                 } else {
-                    lastLines.merge(line.tap().key(), line, this::replace);
+                    lastLines.merge(line.tap().key(), line, replace);
                 }
             }
             for (Line line : lastLines.values()) {

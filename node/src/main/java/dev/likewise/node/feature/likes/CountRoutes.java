@@ -106,7 +106,10 @@ final class CountRoutes {
         /** Empty for an anonymous read, and if they are unavailable. */
         private final List<SessionOverlay> ownLikes;
 
-        private final CountReading[] counts;
+        /** The components of each post's {@link CountReading}. */
+        private final long[] counts;
+
+        private final Boolean[] hidden;
         private final boolean[] mayBeHidden;
         private final List<PostExtra.Appender> extras = new ArrayList<>();
 
@@ -127,9 +130,9 @@ final class CountRoutes {
                     ? List.of()
                     : read(reader, "liked", () -> reader.likes(posts, user, session))
                             .orElse(List.of());
-            long[] numbers = new long[posts.size()];
+            counts = new long[posts.size()];
             Arrays.setAll(
-                    numbers,
+                    counts,
                     i -> CountReading.count(
                             reader, Subject.post(posts.get(i)), ownLikes.isEmpty() ? null : ownLikes.get(i)));
             for (PostExtra extra : with) {
@@ -138,13 +141,14 @@ final class CountRoutes {
             }
             // The flags are read last, so that any number that is shown was read before its post was hidden.
             Optional<boolean[]> flags = reader.ifAvailable(() -> Visibility.areHidden(reader, posts, user));
-            counts = new CountReading[posts.size()];
+            hidden = new Boolean[posts.size()];
             mayBeHidden = new boolean[posts.size()];
             for (int i = 0; i < counts.length; i++) {
-                counts[i] = flags.isPresent()
-                        ? new CountReading(numbers[i], flags.get()[i])
-                        : CountReading.of(numbers[i], reader, Subject.post(posts.get(i)), user);
-                mayBeHidden[i] = counts[i].mayBeHidden();
+                hidden[i] = flags.isPresent()
+                        ? Boolean.valueOf(flags.get()[i])
+                        : CountReading.of(counts[i], reader, Subject.post(posts.get(i)), user)
+                                .hidden();
+                mayBeHidden[i] = hidden[i] == null || hidden[i];
             }
             extras.forEach(extra -> extra.prepare(mayBeHidden));
         }
@@ -158,7 +162,7 @@ final class CountRoutes {
         }
 
         void appendCount(JsonBytes json, int index) {
-            counts[index].appendTo(json, unavailable);
+            CountReading.append(json, counts[index], hidden[index], unavailable);
         }
 
         void appendLiked(JsonBytes json, int index) {
@@ -184,7 +188,7 @@ final class CountRoutes {
         String user = request.caller().user();
         Entries entries = new Entries(reader, List.of(post), user, session, with, request.chargedTo());
         if (user == null && with.isEmpty()) {
-            entries.counts[0].requireAvailable();
+            new CountReading(entries.counts[0], entries.hidden[0]).requireAvailable();
         }
         JsonBytes json = new JsonBytes(TYPICAL_BYTES + post.length());
         entries.appendCount(json.raw(POST).string(post).raw(','), 0);

@@ -154,16 +154,16 @@ class MetricsTest {
                 .isEqualTo(1);
         assertThat(taps(after, "batch", "like", "changed") - taps(before, "batch", "like", "changed"))
                 .isEqualTo(1);
-        assertThat(taps(after, "batch", "like", "unchanged") - taps(before, "batch", "like", "unchanged"))
+        assertThat(taps(after, "batch", "like", "superseded") - taps(before, "batch", "like", "superseded"))
                 .isEqualTo(1);
         assertThat(after.sum("likewise_toggles_total") - before.sum("likewise_toggles_total"))
                 .isEqualTo(1);
-        // Five of the requests and both batch lines reached a writer.
+        // Five of the requests and the last line of the batch reached a writer.
         assertThat(after.sum("likewise_shard_writes_total") - before.sum("likewise_shard_writes_total"))
-                .isEqualTo(7);
+                .isEqualTo(6);
         // One of them wrote nothing.
         assertThat(after.sum("likewise_commit_taps_sum") - before.sum("likewise_commit_taps_sum"))
-                .isEqualTo(6);
+                .isEqualTo(5);
         assertThat(after.sum("likewise_sync_duration_seconds_count"))
                 .isGreaterThan(before.sum("likewise_sync_duration_seconds_count"));
     }

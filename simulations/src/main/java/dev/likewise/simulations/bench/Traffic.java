@@ -273,6 +273,6 @@ abstract class Traffic {
         for (int i = 0; i < actual.size(); i++) {
             difference += Math.abs(actual.get(i) - counts[i]);
         }
-        return difference <= failed;
+        return actual.size() == counts.length && difference <= failed;
     }
 }

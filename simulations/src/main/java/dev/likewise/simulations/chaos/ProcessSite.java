@@ -15,7 +15,9 @@ import java.util.Set;
 /** A node or gateway that runs as a local process. A node has a disk and a clock that are subject to faults. */
 final class ProcessSite implements Site, AutoCloseable {
     private static final int DISK_MIB = 256;
-    private static final String FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
+    /** The dynamic linker expands {@code $LIB} to the directory of this architecture. */
+    private static final String FAKETIME = "/usr/$LIB/faketime/libfaketimeMT.so.1";
+
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     /** Facilities for certain faults, which must be set up when the cluster starts. */

@@ -6,12 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs system tools. */
 public final class Command {
-    private static final int SECONDS_MAX = 60;
+    private static final int MINUTES_MAX = 10;
 
     private Command() {}
 
@@ -28,13 +29,14 @@ public final class Command {
     /**
      * Runs a tool to completion and returns its output.
      *
-     * @throws IOException if the tool is missing or fails; the message contains the output
+     * @throws IOException if the tool is missing, fails or takes over ten minutes; the message contains the output
      */
     public static String run(String... command) throws IOException {
         Process process =
                 new ProcessBuilder(List.of(command)).redirectErrorStream(true).start();
+        CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES).execute(process::destroyForcibly);
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.onExit().orTimeout(SECONDS_MAX, TimeUnit.SECONDS).join().exitValue() != 0) {
+        if (process.onExit().join().exitValue() != 0) {
             throw new IOException(String.join(" ", command) + ": " + output);
         }
         return output;

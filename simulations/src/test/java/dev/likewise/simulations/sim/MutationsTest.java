@@ -13,6 +13,9 @@ class MutationsTest {
         SimRun run = SimRun.of("--mutations");
 
         assertThat(run.status()).as(run.out()).isZero();
+        assertThat(run.out())
+                .as("an exception does not show that an invariant can fail")
+                .doesNotContain("does not throw");
         assertThat(run.lines())
                 .hasSizeGreaterThanOrEqualTo(Mutation.all().size())
                 .endsWith("PASSED: all " + Mutation.all().size() + " mutations were detected");

@@ -197,7 +197,7 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards, boolean i
      * Whether this node has founded a cluster only because it lost its disk and had no peer to ask. It is the only
      * replica that this cluster ever had, which rules out a restore, and the other has reached it by dialing a member of
      * the same name. Once that member is retired, the machine may have been reused on purpose, so the node must also be
-     * empty.
+     * empty, and must have founded the other's cluster. A restored backup retires all members and has a new founder.
      */
     boolean hasLostItsDiskIn(Party other, String dialedAddress) {
         return members.asMap().size() == 1
@@ -205,7 +205,14 @@ record Party(ReplicaId id, MemberTable members, List<PeerView> shards, boolean i
                 && members.cell().isNone()
                 && !other.isRestoredFrom(this)
                 && other.namesakesAt(dialedAddress, this)
-                        .anyMatch(member -> other.members.isActive(member) || isEmpty());
+                        .anyMatch(member -> other.members.isActive(member) || (isEmpty() && hasFounded(other)));
+    }
+
+    private boolean hasFounded(Party other) {
+        return other.members
+                .founderOf(other.cluster())
+                .filter(founder -> founder.fullName().equals(id.fullName()) && other.members.isRetired(founder))
+                .isPresent();
     }
 
     /** Whether to advise an operator that this side of a conflict joins the other. Never true of both sides. */

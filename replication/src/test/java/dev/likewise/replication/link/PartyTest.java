@@ -48,6 +48,23 @@ class PartyTest {
     }
 
     @Test
+    void emptyNodeRejoinsTheClusterThatRetiredItButNotARestoredCopy() {
+        Party empty = complete(NEW, MemberTable.EMPTY.foundedBy(NEW), VersionVector.EMPTY, VersionVector.EMPTY);
+        MemberTable production = MemberTable.EMPTY
+                .foundedBy(LOST)
+                .with(LOST, MEMBERS.get(LOST).asRetired())
+                .with(EU, ClusterMember.UNKNOWN);
+
+        assertThat(empty.hasLostItsDiskIn(complete(EU, production, SHARED, VersionVector.EMPTY), ADDRESS))
+                .isTrue();
+        for (ReplicaId restored : List.of(ReplicaId.parse("eu/n/2"), ReplicaId.parse("us/n/2"))) {
+            MemberTable copy = production.withRetired(EU).foundedBy(restored);
+            assertThat(empty.hasLostItsDiskIn(complete(restored, copy, SHARED, VersionVector.EMPTY), ADDRESS))
+                    .isFalse();
+        }
+    }
+
+    @Test
     void restoredNodeNeverChangesItsClusterByItself() {
         MemberTable backup = MemberTable.EMPTY.foundedBy(ReplicaId.parse("us/n/2"));
 

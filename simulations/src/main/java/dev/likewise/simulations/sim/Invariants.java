@@ -72,6 +72,7 @@ final class Invariants implements World.Checker {
             world.counters.add(Counter.CORRECTIONS, outcome.tally().corrections());
             counts.committed(node, outcome, merging);
             commits.committed(node, commit);
+            messages.committed(node, outcome.view());
             taps.committed(node, commit, outcome.replies());
         });
     }

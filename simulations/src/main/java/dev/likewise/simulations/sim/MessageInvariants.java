@@ -12,6 +12,7 @@ import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.replication.wire.SnapshotHeads;
 import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,9 @@ import java.util.TreeMap;
 final class MessageInvariants {
     private static final String DURABLE = "nothing is released before it is durable";
     private static final String BOUNDED = "bytes in flight to a peer are bounded";
+    private static final long DAY_MICROS = 86_400_000_000L;
+    private static final ShardView NEVER_COMMITTED = new ShardView(
+            0, VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0);
 
     private record Route(int node, int shard, ReplicaId peer) {}
 
@@ -36,10 +40,10 @@ final class MessageInvariants {
     /** For each route, the sizes of the local deltas that the peer has not acknowledged. */
     private final Map<Route, NavigableMap<Long, Integer>> inFlight = new HashMap<>();
 
-    /** The view after each shard's last durable commit. */
-    private final Map<Copy, ShardView> committed = new HashMap<>();
+    /** The views after each shard's last durable commit and after all later ones. A crash leaves one of them. */
+    private final Map<Copy, List<ShardView>> committed = new HashMap<>();
 
-    /** The process that has last released an outcome of each shard. */
+    /** The process that has last stepped each shard. */
     private final Map<Copy, SimProcess> processes = new HashMap<>();
 
     private boolean quiet;
@@ -63,25 +67,44 @@ final class MessageInvariants {
             }
         }
         checkPublished(node, outcome.view());
-        Copy copy = new Copy(node.id, shard);
-        if (processes.put(copy, node.process()) != node.process() && committed.containsKey(copy)) {
-            requireWatermarks(node, outcome.view(), committed.get(copy));
+        if (outcome.commit().isPresent()) {
+            List<ShardView> views = viewsOf(node, shard);
+            views.subList(0, Math.max(0, views.indexOf(outcome.view()))).clear();
         }
-        outcome.commit().ifPresent(commit -> committed.put(copy, outcome.view()));
     }
 
-    /** Checks the first view after a restart. A watermark from a clock that was ahead may fall. */
-    private static void requireWatermarks(SimNode node, ShardView view, ShardView before) {
-        new TreeMap<>(before.receivedUntil()).forEach((origin, until) -> {
-            HybridTimestamp saved = HybridTimestamp.min(until, before.includedUntil());
-            HybridTimestamp kept = view.receivedUntil().getOrDefault(origin, HybridTimestamp.ZERO);
-            if (kept.compareTo(saved) < 0 && saved.micros() <= node.clock.wallMicros()) {
+    void committed(SimNode node, ShardView view) {
+        viewsOf(node, view.shard()).add(view);
+    }
+
+    private List<ShardView> viewsOf(SimNode node, int shard) {
+        return committed.computeIfAbsent(new Copy(node.id, shard), first -> new ArrayList<>(List.of(NEVER_COMMITTED)));
+    }
+
+    private void checkWatermarks(SimNode node, ShardView view) {
+        view.receivedUntil().forEach((origin, until) -> {
+            if (until.micros() > 0 && until.micros() < Timeline.Clock.START_MICROS - DAY_MICROS) {
                 throw new InvariantViolation(
-                        "a restart keeps the time that a node reports",
-                        node,
-                        view.shard(),
-                        "it had committed the taps of " + origin + " up to " + EventTrace.time(saved));
+                        "an implausible clock dates nothing", node, view.shard(), "it has dated the taps of " + origin);
             }
+        });
+        boolean hasRestarted = processes.put(new Copy(node.id, view.shard()), node.process()) != node.process();
+        List<ShardView> stored = viewsOf(node, view.shard());
+        if (hasRestarted && stored.stream().noneMatch(before -> keepsWatermarks(node, view, before))) {
+            throw new InvariantViolation(
+                    "a restart keeps the time that a node reports",
+                    node,
+                    view.shard(),
+                    "it had committed " + new TreeMap<>(stored.get(0).receivedUntil()));
+        }
+    }
+
+    /** A watermark from a clock that was ahead may fall. */
+    private static boolean keepsWatermarks(SimNode node, ShardView view, ShardView before) {
+        return before.receivedUntil().entrySet().stream().allMatch(entry -> {
+            HybridTimestamp saved = HybridTimestamp.min(entry.getValue(), before.includedUntil());
+            HybridTimestamp kept = view.receivedUntil().getOrDefault(entry.getKey(), HybridTimestamp.ZERO);
+            return kept.compareTo(saved) >= 0 || saved.micros() > node.clock.wallMicros();
         });
     }
 
@@ -155,6 +178,7 @@ final class MessageInvariants {
                 throw new InvariantViolation("no correct node is reported as faulty", node, shard, fault.toString());
             }
         }
+        checkWatermarks(node, outcome.view());
         inputs.forEach(input -> arrived(node, shard, input));
         outcome.sends().forEach(send -> {
             if (send.message() instanceof Message.Deltas deltas) {

@@ -171,11 +171,11 @@ final class DisasterInvariants implements World.Checker {
 
     /** Whether a node may differ from what the members believe that it has. */
     boolean isSuspect(SimNode node) {
-        return node.isInAccidentalCluster() || hasSuspectData(node.id);
+        return node.isInAccidentalCluster() || sourcesOf(node.id).stream().anyMatch(this::isSuspect);
     }
 
-    /** A replica inherits the gaps of its donors, and of theirs. */
-    private boolean hasSuspectData(ReplicaId replica) {
+    /** Returns a replica, its donors and theirs, whose gaps it inherits. */
+    private Set<ReplicaId> sourcesOf(ReplicaId replica) {
         Set<ReplicaId> sources = new HashSet<>(Set.of(replica));
         boolean grown = true;
         while (grown) {
@@ -183,7 +183,7 @@ final class DisasterInvariants implements World.Checker {
                     .flatMap(source -> donors.getOrDefault(source, Set.of()).stream())
                     .toList());
         }
-        return sources.stream().anyMatch(this::isSuspect);
+        return sources;
     }
 
     /** Whether a replica's data, and a snapshot of it, may lack what the cluster has purged. */
@@ -320,7 +320,9 @@ final class DisasterInvariants implements World.Checker {
     /** Such a node never received the removal, which must still take effect once the two sides have been merged. */
     private boolean hasDivergedBefore(SimNode node, int shard, StoredRegister tombstone) {
         ReplicaId origin = tombstone.register().stamp().replica();
-        return hasSuspectData(node.id)
+        // A retired replica that continues as the last copy keeps its gaps under its new id.
+        return sourcesOf(node.id).stream()
+                        .anyMatch(source -> isSuspect(source) || world.identity.lastCopies.contains(source))
                 && node.store().shard(shard).state().applied().seq(origin) < tombstone.tombstoneSeq();
     }
 

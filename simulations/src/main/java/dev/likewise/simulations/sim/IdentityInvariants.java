@@ -19,7 +19,7 @@ final class IdentityInvariants {
     private final Map<ReplicaId, SimProcess> lastProcess = new HashMap<>();
 
     /** The replicas that continue with the store of a retired one, which may be outdated. */
-    private final Set<ReplicaId> lastCopies = new HashSet<>();
+    final Set<ReplicaId> lastCopies = new HashSet<>();
 
     /** When each replica first retired itself. */
     private final Map<ReplicaId, Long> retiredMillis = new HashMap<>();

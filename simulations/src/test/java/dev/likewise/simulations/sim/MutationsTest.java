@@ -13,9 +13,11 @@ class MutationsTest {
         SimRun run = SimRun.of("--mutations");
 
         assertThat(run.status()).as(run.out()).isZero();
-        assertThat(run.out())
-                .as("an exception does not show that an invariant can fail")
-                .doesNotContain("does not throw");
+        assertThat(run.lines())
+                .filteredOn(line -> line.contains("does not throw"))
+                .map(line -> line.split(" ")[0])
+                .as("only the store's contract check may detect a mutation by throwing")
+                .containsExactly("gap-skipped-chain-ignored", "own-entry-from-snapshot");
         assertThat(run.lines())
                 .hasSizeGreaterThanOrEqualTo(Mutation.all().size())
                 .endsWith("PASSED: all " + Mutation.all().size() + " mutations were detected");

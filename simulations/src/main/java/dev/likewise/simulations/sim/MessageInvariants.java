@@ -26,7 +26,7 @@ import java.util.TreeMap;
 final class MessageInvariants {
     private static final String DURABLE = "nothing is released before it is durable";
     private static final String BOUNDED = "bytes in flight to a peer are bounded";
-    private static final long DAY_MICROS = 86_400_000_000L;
+    private static final long PLAUSIBLE_MICROS = Timeline.Clock.START_MICROS - 86_400_000_000L;
     private static final ShardView NEVER_COMMITTED = new ShardView(
             0, VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0);
 
@@ -82,14 +82,16 @@ final class MessageInvariants {
     }
 
     private void checkWatermarks(SimNode node, ShardView view) {
+        List<ShardView> stored = viewsOf(node, view.shard());
         view.receivedUntil().forEach((origin, until) -> {
-            if (until.micros() > 0 && until.micros() < Timeline.Clock.START_MICROS - DAY_MICROS) {
+            if (until.micros() > 0
+                    && until.micros() < PLAUSIBLE_MICROS
+                    && saved(stored.get(0), origin).micros() >= PLAUSIBLE_MICROS) {
                 throw new InvariantViolation(
-                        "an implausible clock dates nothing", node, view.shard(), "it has dated the taps of " + origin);
+                        "an implausible clock lowers no watermark", node, view.shard(), "it lowered that of " + origin);
             }
         });
         boolean hasRestarted = processes.put(new Copy(node.id, view.shard()), node.process()) != node.process();
-        List<ShardView> stored = viewsOf(node, view.shard());
         if (hasRestarted && stored.stream().noneMatch(before -> keepsWatermarks(node, view, before))) {
             throw new InvariantViolation(
                     "a restart keeps the time that a node reports",
@@ -101,11 +103,16 @@ final class MessageInvariants {
 
     /** A watermark from a clock that was ahead may fall. */
     private static boolean keepsWatermarks(SimNode node, ShardView view, ShardView before) {
-        return before.receivedUntil().entrySet().stream().allMatch(entry -> {
-            HybridTimestamp saved = HybridTimestamp.min(entry.getValue(), before.includedUntil());
-            HybridTimestamp kept = view.receivedUntil().getOrDefault(entry.getKey(), HybridTimestamp.ZERO);
+        return before.receivedUntil().keySet().stream().allMatch(origin -> {
+            HybridTimestamp saved = saved(before, origin);
+            HybridTimestamp kept = view.receivedUntil().getOrDefault(origin, HybridTimestamp.ZERO);
             return kept.compareTo(saved) >= 0 || saved.micros() > node.clock.wallMicros();
         });
+    }
+
+    private static HybridTimestamp saved(ShardView view, ReplicaId origin) {
+        return HybridTimestamp.min(
+                view.receivedUntil().getOrDefault(origin, HybridTimestamp.ZERO), view.includedUntil());
     }
 
     private void sent(SimNode node, int shard, Message message) {

@@ -7,7 +7,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredDelta;
-import dev.likewise.replication.wire.DeltaScan;
+import dev.likewise.replication.wire.DeltaReader;
 import dev.likewise.replication.wire.Message;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -110,8 +110,17 @@ final class CountLaneSender {
             backlog.scanned(first > backlog.scanned() + 1 ? first - 1 : backlog.scanTo());
             return;
         }
-        batch.forEach(one -> DeltaScan.changedSubjects(one).forEach(backlog::add));
+        batch.forEach(one -> changedSubjects(one).forEach(backlog::add));
         backlog.scanned(batch.get(batch.size() - 1).seq());
+    }
+
+    private static Set<Subject> changedSubjects(StoredDelta delta) {
+        try {
+            return DeltaReader.read(delta).counterEntries().keySet();
+        } catch (IllegalArgumentException unreadable) {
+            // The count lane only makes counts arrive sooner. The peer reports the delta when it receives it.
+            return Set.of();
+        }
     }
 
     /**

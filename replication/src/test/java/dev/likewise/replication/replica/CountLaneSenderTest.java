@@ -9,8 +9,10 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
+import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.wire.Message;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -240,6 +242,19 @@ class CountLaneSenderTest {
         assertThat(lanes(sent.subList(0, 1)).get(0).counterEntries())
                 .containsEntry(post("p"), PnVector.of(a.id, new CounterEntry(40, 0)));
         assertThat(isDeltas(sent.get(1))).isTrue();
+    }
+
+    @Test
+    void scanSkipsAnUnreadableDelta() {
+        for (String post : List.of("p", "q", "r")) {
+            step(Steps.like(post, "u"));
+        }
+        a.logDamage = delta ->
+                delta.seq() == 2 ? new StoredDelta(a.id, 2, Arrays.copyOf(delta.bytes(), Long.BYTES + 1)) : delta;
+        finish(step(UP));
+
+        assertThat(lanes(sent).get(0).counterEntries()).containsOnlyKeys(post("p"), post("r"));
+        assertThat(sent).anyMatch(CountLaneSenderTest::isDeltas);
     }
 
     @Test

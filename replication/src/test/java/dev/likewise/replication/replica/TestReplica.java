@@ -15,6 +15,7 @@ import dev.likewise.replication.store.CommitBuilder;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.store.StoredRegister;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** One replica of one shard on a store in memory: a driver that commits and syncs each step before its effects. */
 final class TestReplica {
@@ -36,6 +38,9 @@ final class TestReplica {
 
     /** How often it has read the purge queue. */
     long queueReads;
+
+    /** Alters each delta that it reads from its log, as a damaged disk does. */
+    UnaryOperator<StoredDelta> logDamage = UnaryOperator.identity();
 
     private final Rules rules;
     private MemoryNodeStore store = MemoryNodeStore.create(1);
@@ -90,6 +95,11 @@ final class TestReplica {
                         registersRead += ((List<?>) arguments[0]).size();
                     }
                     queueReads += method.getName().equals("tombstones") ? 1 : 0;
+                    if (method.getName().equals("deltas")) {
+                        return reader.deltas((ReplicaId) arguments[0], (long) arguments[1], (int) arguments[2]).stream()
+                                .map(logDamage)
+                                .toList();
+                    }
                     try {
                         return method.getName().equals("skipping") ? proxy : method.invoke(reader, arguments);
                     } catch (InvocationTargetException e) {

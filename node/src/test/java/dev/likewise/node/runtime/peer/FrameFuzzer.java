@@ -93,8 +93,6 @@ public final class FrameFuzzer {
             StoredDelta sealed = builder.seal(1, 0, delta.committedAt(), delta.counterEntries());
             DeltaReader.DecodedDelta again = DeltaReader.read(sealed);
             assertThat(again).isEqualTo(delta);
-            assertThat(DeltaScan.changedSubjects(sealed))
-                    .isEqualTo(again.counterEntries().keySet());
         });
     }
 

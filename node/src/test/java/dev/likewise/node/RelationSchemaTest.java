@@ -20,7 +20,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.feature.changes.ChangeLines;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.comments.PostPolicy;
@@ -148,9 +147,7 @@ class RelationSchemaTest {
         RegisterChange change = new RegisterChange(
                 "", 0, write.key(), 1, write.kind(), write.body(), HybridTimestamp.ofMicros(created), changed, "");
 
-        DumpLine line = DumpLine.of(
-                        ChangeLines.decode(ChangeLines.encode(List.of(change))).get(0),
-                        comment -> Optional.of(Subject.comments(POST)))
+        DumpLine line = DumpLine.of(change, comment -> Optional.of(Subject.comments(POST)))
                 .orElseThrow();
 
         assertThat(DumpLine.decode(DumpLine.encode(List.of(line))).get(0).toWrite())

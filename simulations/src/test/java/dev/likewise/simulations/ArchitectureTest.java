@@ -272,9 +272,7 @@ class ArchitectureTest {
                     // These read positions in cursors, and the ids of socket messages.
                     "Cursor",
                     "ChangesFeature",
-                    "LiveSocket",
-                    // This reads the change feeds of cells.
-                    "ChangeLines"))
+                    "LiveSocket"))
             .should()
             .accessTargetWhere(methodsOf(Ids.class, "check").or(methodsOf(Query.class, "checkedInternalId")));
 

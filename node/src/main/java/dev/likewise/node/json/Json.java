@@ -75,8 +75,8 @@ public final class Json {
         return text(value).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Serializes records as NDJSON in UTF-8. */
-    public static byte[] lines(List<? extends Record> values) {
+    /** Serializes records or trees as NDJSON in UTF-8. */
+    public static byte[] lines(List<?> values) {
         return values.stream()
                 .map(value -> text(value) + "\n")
                 .collect(Collectors.joining())
@@ -89,7 +89,7 @@ public final class Json {
      *
      * @throws JsonException if it does not have this type; the message quotes none of the input
      */
-    public static <T extends Record> T read(byte[] json, Class<T> type) {
+    public static <T> T read(byte[] json, Class<T> type) {
         try {
             return Optional.ofNullable(MAPPER.readValue(json, type)).orElseThrow(IOException::new);
         } catch (IOException e) {

@@ -58,6 +58,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
 /**
@@ -92,6 +93,7 @@ public final class RunningNode implements AutoCloseable {
     public final FeatureHost http;
     private final List<FeatureHost> cells = new ArrayList<>();
     private final Optional<Gateway> gateway;
+    private final UnaryOperator<Feature> replacement;
     /** Created on first use: it starts a thread, and thousands of cases use only raw sockets. */
     private HttpClient client;
 
@@ -104,17 +106,28 @@ public final class RunningNode implements AutoCloseable {
     }
 
     public RunningNode(ApiSettings settings, boolean withFaults) {
-        this(settings, withFaults, Optional.empty());
+        this(settings, withFaults, Optional.empty(), ThroughGateway.isOn(), UnaryOperator.identity());
     }
 
     /** Mounts all these nodes below its own. */
     public RunningNode(LocalServers neighbors) {
-        this(TestSettings.usual(), true, Optional.of(neighbors));
+        this(TestSettings.usual(), true, Optional.of(neighbors), ThroughGateway.isOn(), UnaryOperator.identity());
     }
 
-    private RunningNode(ApiSettings settings, boolean withFaults, Optional<LocalServers> neighbors) {
+    /** Starts a gateway whose cells run the replacement of each feature, for example to imitate another version. */
+    public static RunningNode gateway(UnaryOperator<Feature> replacement) {
+        return new RunningNode(TestSettings.usual(), true, Optional.empty(), true, replacement);
+    }
+
+    private RunningNode(
+            ApiSettings settings,
+            boolean withFaults,
+            Optional<LocalServers> neighbors,
+            boolean isGateway,
+            UnaryOperator<Feature> replacement) {
+        this.replacement = replacement;
         try {
-            if (ThroughGateway.isOn()) {
+            if (isGateway) {
                 gateway = Optional.of(startGateway(settings));
                 http = gateway.get().http();
 
@@ -227,6 +240,7 @@ public final class RunningNode implements AutoCloseable {
                     splits,
                     withFaults ? Optional.of(faults) : Optional.empty(),
                     new TreeMap<>(Map.of("cluster", "test", "shards", "4"))));
+            all.replaceAll(replacement);
             return all;
         });
     }

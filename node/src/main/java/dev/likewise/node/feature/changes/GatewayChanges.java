@@ -1,9 +1,10 @@
 package dev.likewise.node.feature.changes;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Ids;
-import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
@@ -81,16 +82,8 @@ public final class GatewayChanges implements Feature {
             return CellResponses.header(response.getHeadersList(), name);
         }
 
-        Stream<RegisterChange> changes() {
-            return ChangeLines.decode(response.getBody().toByteArray()).stream();
-        }
-
-        /** Returns the posts in a page of counts. */
-        Stream<String> posts() {
-            return response.getBody()
-                    .toStringUtf8()
-                    .lines()
-                    .map(line -> Json.read(Ids.utf8(line), CountLine.class).post());
+        <T> Stream<T> lines(Class<T> type) {
+            return response.getBody().toStringUtf8().lines().map(line -> Json.read(Ids.utf8(line), type));
         }
     }
 
@@ -313,30 +306,40 @@ public final class GatewayChanges implements Feature {
             if (now - since < AUTHORS_TIMEOUT.toNanos() || !CellResponses.isUnavailable(e)) {
                 throw e;
             }
-            return ChangeLines.encode(pages.stream().flatMap(Page::changes).toList());
+            return concatenate(pages);
         }
     }
 
+    /** Adds the authors that only the first cell knows. All other fields are kept, because a newer cell may add some. */
     private byte[] withAuthors(CellMap map, List<Page> pages) {
-        List<RegisterChange> changes = pages.stream().flatMap(Page::changes).toList();
+        List<ObjectNode> lines =
+                pages.stream().flatMap(page -> page.lines(ObjectNode.class)).toList();
         Cell first = map.cellOf(0);
-        Set<String> posts = changes.stream()
-                .filter(change ->
-                        change.key().subject().isLikesOfPost() && !first.range().contains(change.key()))
-                .map(change -> change.key().subject().id())
+        Set<String> posts = lines.stream()
+                .filter(line -> line.has("post") && line.has("user"))
+                .filter(like -> !first.range()
+                        .contains(UserRange.positionOf(like.get("user").asText())))
+                .map(like -> like.get("post").asText())
                 .collect(Collectors.toSet());
         if (posts.isEmpty()) {
-            return ChangeLines.encode(changes);
+            return concatenate(pages);
         }
         ForwardedRead call = InternalRoutes.call(ChangesFeature.AUTHORS, posts).build();
         ByPost authors = InternalRoutes.read(CellResponses.await(cells.request(first, null, call)), ByPost.class);
         authorsUnavailableSinceNanos.set(OptionalLong.empty());
-        return ChangeLines.encode(changes.stream()
-                .map(change -> change.key().subject().isLikesOfPost()
-                        ? change.withAuthor(authors.posts()
-                                .getOrDefault(change.key().subject().id(), change.author()))
-                        : change)
-                .toList());
+        for (ObjectNode line : lines) {
+            String author = authors.posts().get(line.path("post").asText());
+            if (author != null) {
+                line.put("post_author", author);
+            }
+        }
+        return Json.lines(lines);
+    }
+
+    private static byte[] concatenate(List<Page> pages) {
+        return ByteString.copyFrom(
+                        pages.stream().map(page -> page.response().getBody()).toList())
+                .toByteArray();
     }
 
     /** Fails if any unfinished cell does not respond, because the consumer deletes whatever an export omits. */
@@ -395,9 +398,9 @@ public final class GatewayChanges implements Feature {
      */
     private Lines counts(CellMap map, FeedCursor cursor, List<Page> pages, boolean once) {
         Map<String, Set<Cell>> cellsByPost = new LinkedHashMap<>();
-        pages.forEach(page -> page.posts()
-                .forEach(post -> cellsByPost
-                        .computeIfAbsent(post, none -> new HashSet<>())
+        pages.forEach(page -> page.lines(CountLine.class)
+                .forEach(line -> cellsByPost
+                        .computeIfAbsent(line.post(), none -> new HashSet<>())
                         .add(page.cell())));
         if (cellsByPost.isEmpty()) {
             return new Lines(new byte[0], cursor);

@@ -5,6 +5,8 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.Stamp;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -39,19 +41,26 @@ class ChangesRegionsTest {
 
     /** The lines of all pages, and the last cursor. */
     private record Read(String lines, String cursor) {
-        List<RegisterChange> changes() {
-            return ChangeLines.decode(lines.getBytes(StandardCharsets.UTF_8));
+        List<JsonNode> changes() {
+            return lines.lines().map(TestJson::tree).toList();
         }
 
         Map<String, Long> counts() {
             Map<String, Long> counts = new TreeMap<>();
-            lines.lines()
-                    .map(line -> TestJson.tree(line))
+            changes()
                     .forEach(line -> counts.put(
                             line.required("post").textValue(),
                             line.required("count").longValue()));
             return counts;
         }
+    }
+
+    private static RegisterKey key(JsonNode like) {
+        return RegisterKey.like(like.required("post").textValue(), like.required("user").textValue());
+    }
+
+    private static boolean liked(JsonNode like) {
+        return like.required("liked").booleanValue();
     }
 
     private HttpResponse<String> get(Node node, String target) throws IOException, InterruptedException {
@@ -89,7 +98,7 @@ class ChangesRegionsTest {
                     .get();
             cluster.awaitConverged();
 
-            List<RegisterChange> hopping =
+            List<JsonNode> hopping =
                     read("/v1/changes?limit=4", "0", us, eu, ap).changes();
             Read export = read("/v1/export?limit=4", null, ap, eu, us);
             Read counts = read("/v1/export?of=counts&limit=2", null, ap, eu, us);
@@ -99,9 +108,9 @@ class ChangesRegionsTest {
                     .containsExactlyInAnyOrderElementsOf(
                             read("/v1/changes?of=likes", "0", ap).changes());
             assertThat(export.changes())
-                    .extracting(RegisterChange::key)
+                    .extracting(ChangesRegionsTest::key)
                     .containsExactlyInAnyOrderElementsOf(
-                            hopping.stream().map(RegisterChange::key).toList());
+                            hopping.stream().map(ChangesRegionsTest::key).toList());
             assertThat(read("/v1/export?of=everything&limit=4", null, us).changes())
                     .hasSize(61);
             assertThat(counts.lines().lines()).hasSize(7);
@@ -112,8 +121,8 @@ class ChangesRegionsTest {
             cluster.awaitConverged();
             assertThat(read("/v1/changes?of=likes", export.cursor(), us).changes())
                     .singleElement()
-                    .matches(change -> !change.present()
-                            && change.version().replica().equals(eu.view().self()));
+                    .matches(change -> !liked(change)
+                            && Stamp.parse(change.required("version").textValue()).replica().equals(eu.view().self()));
             assertThat(read("/v1/changes?of=counts", counts.cursor(), us).counts())
                     .isEqualTo(Map.of("p0", 8L));
         }
@@ -227,7 +236,7 @@ class ChangesRegionsTest {
 
             assertThat(read("/v1/changes?of=likes", afterUnlike, eu).changes()).isEmpty();
             assertThat(read("/v1/changes?of=likes", before, eu).changes())
-                    .extracting(RegisterChange::present)
+                    .extracting(ChangesRegionsTest::liked)
                     .containsExactly(true, false);
         }
     }
@@ -245,7 +254,7 @@ class ChangesRegionsTest {
             await().until(() -> us.reads().registers(key).get(0).isNone());
 
             assertThat(read("/v1/changes?of=likes", "0", us).changes())
-                    .extracting(RegisterChange::present)
+                    .extracting(ChangesRegionsTest::liked)
                     .containsExactly(false);
         }
     }

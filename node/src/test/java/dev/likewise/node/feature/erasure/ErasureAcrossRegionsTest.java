@@ -3,6 +3,11 @@ package dev.likewise.node.feature.erasure;
 import static dev.likewise.node.TestCluster.count;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.BinaryOperator;
+import java.util.Comparator;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.crdt.Stamp;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
@@ -245,15 +250,15 @@ class ErasureAcrossRegionsTest {
                         ap.erasures().status(bots).toCompletableFuture().get().erasures())
                 .allMatch(one -> one.state() == ErasureState.REMOVED && one.likes() == 0));
         // A later tombstone of the same user comes from settling.
-        Map<RegisterKey, RegisterChange> firstUnlikes =
-                ChangeLines.decode(feed(us).body().getBytes(StandardCharsets.UTF_8)).stream()
-                        .filter(change -> !change.present())
-                        .collect(Collectors.toMap(
-                                RegisterChange::key,
-                                change -> change,
-                                (one, other) -> one.winsOver(other) ? other : one));
+        Map<List<JsonNode>, Stamp> firstUnlikes = feed(us).body().lines()
+                .map(TestJson::tree)
+                .filter(line -> !line.required("liked").booleanValue())
+                .collect(Collectors.toMap(
+                        line -> List.of(line.required("post"), line.path("user")),
+                        line -> Stamp.parse(line.required("version").textValue()),
+                        BinaryOperator.minBy(Comparator.<Stamp>naturalOrder())));
         assertThat(firstUnlikes.values())
-                .extracting(change -> change.version().replica().region())
+                .extracting(version -> version.replica().region())
                 .isNotEmpty()
                 .doesNotContain("us");
     }

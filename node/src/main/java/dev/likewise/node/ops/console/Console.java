@@ -47,45 +47,9 @@ public enum Console {
             "runbooks/replication");
 
     /** All files except the page itself. */
-    public static final List<String> FILES = List.of(
-            "cells.js",
-            "chart.js",
-            "comments.js",
-            "console.css",
-            "control.js",
-            "counters.js",
-            "development.js",
-            "dom.js",
-            "explain.js",
-            "faults.js",
-            "health.js",
-            "hot.js",
-            "icon.svg",
-            "likers.js",
-            "links.js",
-            "load.js",
-            "main.js",
-            "metrics.js",
-            "moderation.js",
-            "net.js",
-            "operator.js",
-            "overview.js",
-            "player.js",
-            "polling.js",
-            "replication.js",
-            "retire.js",
-            "runbooks.js",
-            "scenario-run.js",
-            "scenarios.js",
-            "state.js",
-            "summary.js",
-            "tabs.js",
-            "taps.js",
-            "timeline.js",
-            "token.js",
-            "topology.js",
-            "trends.js",
-            "wires.js");
+    public static final List<String> FILES = StaticResource.listResources("console/").stream()
+            .filter(file -> !file.equals("index.html"))
+            .toList();
 
     /** The files of the browser libraries, each with its directory. */
     public static final Map<String, String> LIBRARY_FILES = Map.of(

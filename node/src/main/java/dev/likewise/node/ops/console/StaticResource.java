@@ -12,13 +12,18 @@ import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.JarURLConnection;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 
@@ -37,25 +42,7 @@ public final class StaticResource implements Route {
     static final RouteSpec CLIENT_MODULE = publicFile("likewise.js", Media.JAVASCRIPT);
 
     /** The files of {@code clients/web/likewise}. */
-    public static final List<String> CLIENT_FILES = List.of(
-            "comment.js",
-            "comments.js",
-            "compose.js",
-            "display.js",
-            "elements.js",
-            "live.js",
-            "options.js",
-            "post.js",
-            "protocol.js",
-            "reactions.js",
-            "reads.js",
-            "regions.js",
-            "relations.js",
-            "shared.js",
-            "taps.js",
-            "theme.js",
-            "transport.js",
-            "visitor.js");
+    public static final List<String> CLIENT_FILES = listResources("likewise/");
 
     /** {@code GET /likewise/{module}}: the modules that {@code likewise.js} imports. */
     static final RouteSpec CLIENT_PARTS = clientParts();
@@ -128,6 +115,28 @@ public final class StaticResource implements Route {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(name + " cannot be read from the jar", e);
+        }
+    }
+
+    /**
+     * Returns the sorted names of the resources in a directory of the jar or, during development, of the class path.
+     *
+     * @param directory relative to this class, with a trailing slash
+     */
+    static List<String> listResources(String directory) {
+        URL url = Objects.requireNonNull(StaticResource.class.getResource(directory), directory + " is not in the jar");
+        try {
+            if (url.openConnection() instanceof JarURLConnection jar) {
+                String prefix = jar.getEntryName();
+                return jar.getJarFile().stream()
+                        .filter(entry -> !entry.isDirectory() && entry.getName().startsWith(prefix))
+                        .map(entry -> entry.getName().substring(prefix.length()))
+                        .sorted()
+                        .toList();
+            }
+            return Arrays.stream(new File(url.toURI()).list()).sorted().toList();
+        } catch (IOException | URISyntaxException e) {
+            throw new IllegalStateException(url + " cannot be listed", e);
         }
     }
 

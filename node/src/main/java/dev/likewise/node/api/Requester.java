@@ -41,22 +41,27 @@ public interface Requester {
 
     /** Returns the same client, except that its rejections go to a handler. */
     default Requester onRejection(Consumer<ServiceException> handler) {
-        Requester client = this;
-        return new Requester() {
-            @Override
-            public Executor executor() {
-                return client.executor();
-            }
-
-            @Override
-            public Client chargedTo() {
-                return client.chargedTo();
-            }
-
+        record Handled(Requester delegate, Consumer<ServiceException> handler) implements Delegating {
             @Override
             public void reject(ServiceException problem) {
                 handler.accept(problem);
             }
-        };
+        }
+        return new Handled(this, handler);
+    }
+
+    /** Acts for the client of another requester, with the same event loop and budgets. */
+    interface Delegating extends Requester {
+        Requester delegate();
+
+        @Override
+        default Executor executor() {
+            return delegate().executor();
+        }
+
+        @Override
+        default Client chargedTo() {
+            return delegate().chargedTo();
+        }
     }
 }

@@ -130,30 +130,20 @@ public final class SiblingForwarding implements Feature {
     }
 
     /** The callback for a forwarded tap that falls back to its entry node. */
-    private record FallbackCallback(TapCallback callback, Fence fence) implements TapCallback {
-        @Override
-        public Client chargedTo() {
-            return callback.chargedTo();
-        }
-
-        @Override
-        public Executor executor() {
-            return callback.executor();
-        }
-
+    private record FallbackCallback(TapCallback delegate, Fence fence) implements TapCallback, Requester.Delegating {
         @Override
         public String keyName() {
-            return callback.keyName();
+            return delegate.keyName();
         }
 
         @Override
         public void complete(TapResponse response) {
-            callback.complete(response);
+            delegate.complete(response);
         }
 
         @Override
         public void reject(ServiceException problem) {
-            callback.reject(tapError(problem, fence));
+            delegate.reject(tapError(problem, fence));
         }
     }
 

@@ -2,8 +2,6 @@ package dev.likewise.node.service;
 
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
-import dev.likewise.node.budget.Client;
-import java.util.concurrent.Executor;
 
 /** Receives the result of one tap. Exactly one of {@link #complete}, {@link #fenced} and {@link #reject} is called. */
 public interface TapCallback extends Requester {
@@ -20,18 +18,7 @@ public interface TapCallback extends Requester {
 
     /** Returns a callback that runs {@code release} before it responds, so that the client's next tap finds its key free. */
     default TapCallback releasing(Runnable release) {
-        TapCallback delegate = this;
-        return new TapCallback() {
-            @Override
-            public Client chargedTo() {
-                return delegate.chargedTo();
-            }
-
-            @Override
-            public Executor executor() {
-                return delegate.executor();
-            }
-
+        record Releasing(TapCallback delegate, Runnable release) implements TapCallback, Delegating {
             @Override
             public String keyName() {
                 return delegate.keyName();
@@ -54,6 +41,7 @@ public interface TapCallback extends Requester {
                 release.run();
                 delegate.reject(problem);
             }
-        };
+        }
+        return new Releasing(this, release);
     }
 }

@@ -3,11 +3,11 @@ package dev.likewise.node.service;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
-import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.HttpException;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -140,21 +139,11 @@ public final class TapRoute implements Route {
     private record HttpCallback(
             TapRequest tap,
             Session session,
-            Responder responder,
+            Responder delegate,
             TapCounters counters,
             Reactions reactions,
             boolean hidesCounts)
-            implements TapCallback {
-        @Override
-        public Client chargedTo() {
-            return responder.chargedTo();
-        }
-
-        @Override
-        public Executor executor() {
-            return responder.executor();
-        }
-
+            implements TapCallback, Requester.Delegating {
         @Override
         public String keyName() {
             return KEY_HEADER;
@@ -176,13 +165,13 @@ public final class TapRoute implements Route {
             if (tap.strict()) {
                 response.with(PREFERENCE_APPLIED_HEADER, STRICT_HANDLING);
             }
-            responder.respond(result.replayed() ? response.with(REPLAYED_HEADER, "true") : response);
+            delegate.respond(result.replayed() ? response.with(REPLAYED_HEADER, "true") : response);
         }
 
         @Override
         public void reject(ServiceException problem) {
             counters.count(Via.HTTP, tap.like(), TapCounters.TapStatus.of(problem));
-            responder.reject(problem);
+            delegate.reject(problem);
         }
     }
 

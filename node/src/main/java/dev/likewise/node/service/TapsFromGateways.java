@@ -3,9 +3,9 @@ package dev.likewise.node.service;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.cells.link.GatewayWrites;
 import dev.likewise.node.host.Services;
@@ -17,7 +17,6 @@ import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.wire.CellFrames;
-import java.util.concurrent.Executor;
 
 /** Executes the taps and writes that gateways send to this node. It is the counterpart of {@link RemoteTapExecutor}. */
 record TapsFromGateways(Services services, LocalTapExecutor taps) implements GatewayWrites {
@@ -58,25 +57,15 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
         return call.getRecorded() ? write.withIdempotencyRecord(result -> taps.idempotencyRecord(tap, result)) : write;
     }
 
-    private record GatewayCallback(String keyName, ReplyChannel gateway) implements TapCallback {
-        @Override
-        public Client chargedTo() {
-            return gateway.chargedTo();
-        }
-
-        @Override
-        public Executor executor() {
-            return gateway.executor();
-        }
-
+    private record GatewayCallback(String keyName, ReplyChannel delegate) implements TapCallback, Requester.Delegating {
         @Override
         public void complete(TapResponse response) {
-            gateway.reply(CallReply.newBuilder().setResponse(response.toForward()));
+            delegate.reply(CallReply.newBuilder().setResponse(response.toForward()));
         }
 
         @Override
         public void reject(ServiceException problem) {
-            gateway.reject(problem);
+            delegate.reject(problem);
         }
     }
 }

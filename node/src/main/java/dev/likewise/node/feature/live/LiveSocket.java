@@ -490,7 +490,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
     }
 
     /** Responds to one tap with an ack or an error, on the event loop. */
-    private final class SocketCallback implements TapCallback {
+    private final class SocketCallback implements TapCallback, Requester.Delegating {
 
         private final String id;
         private final boolean like;
@@ -506,13 +506,8 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         }
 
         @Override
-        public Client chargedTo() {
-            return request.chargedTo();
-        }
-
-        @Override
-        public Executor executor() {
-            return socket.loop();
+        public Requester delegate() {
+            return LiveSocket.this;
         }
 
         @Override

@@ -1,13 +1,12 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.budget.Client;
+import dev.likewise.node.api.Requester;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -50,20 +49,11 @@ public final class KeyedLock<K> {
         });
     }
 
-    private record Releasing(Responder responder, Runnable release, AtomicBoolean released) implements Responder {
-        @Override
-        public Client chargedTo() {
-            return responder.chargedTo();
-        }
-
-        @Override
-        public Executor executor() {
-            return responder.executor();
-        }
-
+    private record Releasing(Responder delegate, Runnable release, AtomicBoolean released)
+            implements Responder, Requester.Delegating {
         @Override
         public void respond(Response response) {
-            responder.respond(response);
+            delegate.respond(response);
             if (released.compareAndSet(false, true)) {
                 release.run();
             }

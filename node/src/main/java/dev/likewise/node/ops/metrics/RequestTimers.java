@@ -88,7 +88,7 @@ final class RequestTimers implements RequestObserver, Monitored {
     /** Returns each error budget's request counts since startup, by {@code outcome}: good, slow or failed. */
     List<MetricSample> budgets() {
         List<MetricSample> samples = new ArrayList<>();
-        for (ErrorBudget budget : ErrorBudget.values()) {
+        for (ErrorBudget budget : ErrorBudget.ALL) {
             double good = 0;
             double slow = 0;
             double failed = 0;
@@ -115,7 +115,7 @@ final class RequestTimers implements RequestObserver, Monitored {
 
     @Override
     public void checkHealth(HealthCheck check) {
-        for (ErrorBudget budget : ErrorBudget.values()) {
+        for (ErrorBudget budget : ErrorBudget.ALL) {
             checkBurnRate(check, budget, "failed", Alert.ERROR_BUDGET_FAST, "");
             String objective = "The objective is " + budget.latencyLimit().toMillis() + " ms.";
             checkBurnRate(check, budget, "slow", Alert.LATENCY_HIGH, objective);

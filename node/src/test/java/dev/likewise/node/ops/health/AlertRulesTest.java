@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Fails if the Prometheus rules differ from the health model. */
 class AlertRulesTest {
@@ -89,7 +90,7 @@ class AlertRulesTest {
     /** A burn rate appears in a rule as a multiple of each error budget. */
     private static Stream<Double> values(Threshold threshold) {
         return threshold == Threshold.FAST_BURN_RATE || threshold == Threshold.SLOW_BURN_RATE
-                ? Stream.of(ErrorBudget.values()).map(budget -> threshold.value() * budget.allowedShare())
+                ? ErrorBudget.ALL.stream().map(budget -> threshold.value() * budget.allowedShare())
                 : Stream.of(threshold.value());
     }
 
@@ -106,7 +107,7 @@ class AlertRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(ErrorBudget.class)
+    @FieldSource("dev.likewise.node.ops.metrics.ErrorBudget#ALL")
     void recordingRulesSelectTheRequestsOfTheirErrorBudget(ErrorBudget budget) throws IOException {
         Map<String, JsonNode> rules = rules("record");
         String requests = "{route=~\"" + String.join("|", budget.routes()) + "\",method=~\""

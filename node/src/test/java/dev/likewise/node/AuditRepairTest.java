@@ -342,6 +342,6 @@ class AuditRepairTest {
     }
 
     private static void partition(Node node, String peer) {
-        node.faults().orElseThrow().putLinkFault(peer, new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        node.faults().orElseThrow().putLinkFault(peer, LinkFault.PARTITION);
     }
 }

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class BootstrapNodesTest {
     private static final int LIKES = 200;
-    private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -49,7 +48,7 @@ class BootstrapNodesTest {
                     .toList());
             cluster.stop("eu");
             Trees.remove(dir.resolve("eu"));
-            us.faults().orElseThrow().putLinkFault("eu/eu-1", PARTITIONED);
+            us.faults().orElseThrow().putLinkFault("eu/eu-1", LinkFault.PARTITION);
 
             try (Node eu = Node.start(same)) {
                 await().until(() -> eu.view().peers().stream()
@@ -88,7 +87,7 @@ class BootstrapNodesTest {
             cluster.awaitConverged();
             cluster.stop("us");
             Trees.remove(dir.resolve("us"));
-            eu.faults().orElseThrow().putLinkFault("us/us-1", PARTITIONED);
+            eu.faults().orElseThrow().putLinkFault("us/us-1", LinkFault.PARTITION);
             Node us = cluster.start(same);
             TestCluster.await(List.of(tap(us, "p", "alone", true), tap(us, "p", "purged", false)));
             await().until(() -> us.view().shards().stream()

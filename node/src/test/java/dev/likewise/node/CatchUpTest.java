@@ -84,8 +84,8 @@ class CatchUpTest {
             cluster.awaitConverged();
             Node ap = bootstrap(cluster, "ap");
             cluster.awaitConverged();
-            ap.faults().orElseThrow().putLinkFault("us", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
-            ap.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+            ap.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
+            ap.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
             TestCluster.await(taps(us, 0, 2_000));
             TestCluster.await(taps(eu, 1_000, 3_000));
             TestCluster.await(taps(ap, 500, 1_500));

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests cross-origin pages with a like button in a browser, against two regions. */
 @Slow
 class ClientPageTest {
-    private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root"), "docs/how-to/integrate/web.md");
     private static final Pattern JS_FOR_IDS = Pattern.compile("```js\\R(const canonical.*?)```", Pattern.DOTALL);
     private static final String BUTTON = "document.querySelector('like-button').shadowRoot.querySelector('button')";
@@ -275,7 +274,7 @@ class ClientPageTest {
 
     @Test
     void ownTapIsVisibleInTheOtherRegionDuringAPartition() {
-        us.faults().orElseThrow().putLinkFault("eu", PARTITIONED);
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         open(us, "url: '" + url(us) + "', regions: false, sockets: false, keepSession: true");
         awaitLabel("Like, 0 likes", false);
         browser.clickLikeButton();
@@ -291,7 +290,7 @@ class ClientPageTest {
     void ownLikeIsCountedWhileTheHeartIsFull() throws Exception {
         TestCluster.tap(us, "p1", "u2", true).get();
         awaitCount(eu, 1);
-        us.faults().orElseThrow().putLinkFault("eu", PARTITIONED);
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         open(us, "url: '" + url(us) + "', regions: false, keepSession: true");
         awaitLabel("Like, 1 like", false);
         browser.clickLikeButton();

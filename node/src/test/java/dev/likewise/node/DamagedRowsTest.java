@@ -263,11 +263,11 @@ class DamagedRowsTest {
                 .toCompletableFuture()
                 .join();
         cluster.awaitConverged();
-        us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
 
         likes(eu, 0, 100);
         ReplicaId old = eu.view().self();
-        eu.faults().orElseThrow().putLinkFault("us", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
 
         Node again = restart(
                 "eu",

@@ -18,7 +18,6 @@ import java.util.function.UnaryOperator;
 
 /** A cluster of two regions for tests of metrics. */
 public final class MeasuredCluster implements AutoCloseable {
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final TestCluster cluster;
@@ -78,7 +77,7 @@ public final class MeasuredCluster implements AutoCloseable {
     }
 
     public void partition() {
-        us.faults().orElseThrow().putLinkFault("eu", PARTITION);
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
     }
 
     public void heal() {

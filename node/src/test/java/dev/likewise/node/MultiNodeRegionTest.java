@@ -132,7 +132,14 @@ class MultiNodeRegionTest {
                 .orElseThrow()
                 .putLinkFault(
                         to.view().self().node(),
-                        new LinkFault(LinkFault.Direction.OUT, partitioned, delayMillis, 0, 0, 0, 0));
+                        new LinkFault(
+                                LinkFault.Direction.OUT,
+                                partitioned ? LinkFault.State.PARTITIONED : LinkFault.State.OPEN,
+                                delayMillis,
+                                0,
+                                0,
+                                0,
+                                0));
     }
 
     @ParameterizedTest

@@ -169,7 +169,7 @@ class NodeTest {
             Node eu = cluster.bootstrap("eu");
             TestCluster.await(List.of(tap(us, "p1", "before", true)));
             await().until(() -> count(eu, "p1") == 1);
-            eu.faults().orElseThrow().putLinkFault("us", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+            eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             TestCluster.await(List.of(tap(us, "p1", "a", true), tap(eu, "p1", "b", true), tap(eu, "p1", "a", true)));
             await().until(() -> eu.view().freshness().behind().contains("us"));
             assertThat(count(us, "p1")).isEqualTo(2);
@@ -196,7 +196,7 @@ class NodeTest {
                     .with("step-inputs", "50"));
             Node eu = cluster.bootstrap("eu");
             await().until(() -> isUp(us));
-            us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+            us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
             await().until(() -> !isUp(us));
             TestCluster.await(IntStream.range(0, 2_000)
                     .mapToObj(i -> tap(us, "p1", "u" + i, true))
@@ -204,8 +204,10 @@ class NodeTest {
             assertThat(count(eu, "p1")).isZero();
             us.faults()
                     .orElseThrow()
-                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, 500, 0, 0, 0, 0));
-            us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.IN, false, 0, 0, 0, 0, 0));
+                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, LinkFault.State.OPEN, 500, 0, 0, 0, 0));
+            us.faults()
+                    .orElseThrow()
+                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.IN, LinkFault.State.OPEN, 0, 0, 0, 0, 0));
 
             List<RegisterKey> all = IntStream.range(0, 2_000)
                     .mapToObj(i -> RegisterKey.like("p1", "u" + i))
@@ -255,7 +257,8 @@ class NodeTest {
             await().until(() -> isUp(us) && isUp(eu));
             us.faults()
                     .orElseThrow()
-                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, 2_500, 0, 0, 0, 0));
+                    .putLinkFault(
+                            "eu", new LinkFault(LinkFault.Direction.OUT, LinkFault.State.OPEN, 2_500, 0, 0, 0, 0));
             List<CompletableFuture<WriteResult>> responses = IntStream.range(0, 500)
                     .mapToObj(i -> tap(us, "p1", "u" + i, true))
                     .toList();

@@ -147,7 +147,8 @@ class RegionMembershipTest {
         await().until(() -> siblingIsEligibleHome(leaves));
         stays.faults()
                 .orElseThrow()
-                .putLinkFault("eu/eu-2", new LinkFault(LinkFault.Direction.BOTH, false, 700, 0, 0, 0, 0));
+                .putLinkFault(
+                        "eu/eu-2", new LinkFault(LinkFault.Direction.BOTH, LinkFault.State.OPEN, 700, 0, 0, 0, 0));
         TestCluster.likes(leaves, 0, 1);
         leaves.close();
         assertThat(TestCluster.total(stays)).isOne();

@@ -25,8 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the permanent removal of replicas from a cluster of real nodes. */
 @Slow
 class RetireTest {
-    private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-
     @TempDir
     Path dir;
 
@@ -47,8 +45,8 @@ class RetireTest {
             Node ap = cluster.bootstrap("ap");
             likes(eu, 0, 500);
             cluster.awaitConverged();
-            ap.faults().orElseThrow().putLinkFault("eu", PARTITIONED);
-            ap.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+            ap.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
+            ap.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             likes(eu, 500, 900);
             likes(ap, 400, 600);
             await().until(() -> total(us) == 900);
@@ -101,7 +99,7 @@ class RetireTest {
             likes(eu, 0, 50);
             cluster.awaitConverged();
             ReplicaId gone = eu.view().self();
-            eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+            eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             likes(eu, 50, 70);
             retire(us, gone);
             eu.faults().orElseThrow().healLink("us");

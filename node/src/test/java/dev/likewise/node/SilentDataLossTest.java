@@ -56,7 +56,8 @@ class SilentDataLossTest {
             }
             us.faults()
                     .orElseThrow()
-                    .putLinkFault("eu/eu-1", new LinkFault(LinkFault.Direction.BOTH, false, 200, 0, 0, 0, 0));
+                    .putLinkFault(
+                            "eu/eu-1", new LinkFault(LinkFault.Direction.BOTH, LinkFault.State.OPEN, 200, 0, 0, 0, 0));
             long restartedAt = System.nanoTime();
             Node eu = start(cluster, oneShard(cluster.config("eu")));
             AtomicInteger users = new AtomicInteger();

@@ -410,7 +410,7 @@ public final class DevCommand extends BaseCommand {
 
     /** Delays only outgoing frames, because both ends of a link get this fault. */
     private static LinkFault delay(long millis) {
-        return new LinkFault(LinkFault.Direction.OUT, false, millis, millis / 10, 0, 0, 0);
+        return new LinkFault(LinkFault.Direction.OUT, LinkFault.State.OPEN, millis, millis / 10, 0, 0, 0);
     }
 
     /** Sends a few simulated taps per second, so that there is something to see. */

@@ -90,7 +90,7 @@ class CellsCommandTest {
         assertThat(split("http://127.0.0.1:1").err()).contains("--cell-url http://127.0.0.1:1", "--no-check");
         assertThat(split(admin(c) + "," + admin(a)).err()).contains("this node is in cell a");
         assertThat(a.cell().map().entry("c")).isEmpty();
-        c.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        c.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         TestCells.proposeSplit(a, "c");
         await().untilAsserted(() -> assertThat(
                         succeeds("cells", "status", "--admin", admin(a)).out())

@@ -42,8 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A follower and its view, against real nodes. */
 @Slow
 class FollowerTest {
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-
     @TempDir
     Path dir;
 
@@ -78,8 +76,8 @@ class FollowerTest {
         follow(ap);
         awaitSum(100);
 
-        us.faults().orElseThrow().putLinkFault("eu", PARTITION);
-        us.faults().orElseThrow().putLinkFault("ap", PARTITION);
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
+        us.faults().orElseThrow().putLinkFault("ap", LinkFault.PARTITION);
         likes(us, 100, 150);
         likes(eu, 100, 200);
         awaitSum(200);
@@ -135,7 +133,7 @@ class FollowerTest {
         cluster.awaitConverged();
         follow(us, eu);
         awaitSum(10);
-        eu.faults().orElseThrow().putLinkFault("us", PARTITION);
+        eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
         likes(us, 10, 30);
         tap(us, "p0", "u0", false).get();
         awaitSum(29);
@@ -202,8 +200,8 @@ class FollowerTest {
         cluster.awaitConverged();
         follow(us);
         awaitSum(10);
-        us.faults().orElseThrow().putLinkFault("eu", PARTITION);
-        us.faults().orElseThrow().putLinkFault("ap", PARTITION);
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
+        us.faults().orElseThrow().putLinkFault("ap", LinkFault.PARTITION);
         likes(us, 10, 30);
         awaitSum(30);
         stopFollowing();

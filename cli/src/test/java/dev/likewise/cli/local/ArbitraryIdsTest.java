@@ -52,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ArbitraryIdsTest {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final String COMMENT = "015b5a3c-7e21-7a40-8c55-0d1f6b2e9a11";
     private static final String LAST = Character.toString(Character.MAX_CODE_POINT);
     private static final int RANDOM_IDS = 8;
@@ -153,7 +152,7 @@ class ArbitraryIdsTest {
         Path auth = Files.writeString(run.resolve("auth.properties"), "auth=none,visitor\nvisitor-key-file=" + key);
         try (Forum us = new Forum(config(Forum.config("old", "us", run.resolve("us")), auth));
                 Forum eu = new Forum(config(Forum.config("old", "eu", run.resolve("eu"), us), auth))) {
-            eu.node().faults().orElseThrow().putLinkFault("us", PARTITION);
+            eu.node().faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             Set<Row> expected = new HashSet<>();
             for (int i = 0; i < ids.size(); i++) {
                 new Writer(eu, ids.get(i), "plain-" + i, expected).writeEverywhere();

@@ -84,10 +84,7 @@ class RegionsTest {
     }
 
     private void partition() {
-        cluster.get("us")
-                .faults()
-                .orElseThrow()
-                .putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        cluster.get("us").faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
     }
 
     private void heal() {

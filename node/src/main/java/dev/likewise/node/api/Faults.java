@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 
@@ -55,7 +56,6 @@ public interface Faults {
      * A fault that affects a link.
      *
      * @param direction the affected direction, relative to this node
-     * @param partitioned whether all frames are lost, as in a network partition
      * @param delayMillis the delay added to each frame
      * @param jitterMillis the maximum additional random delay; frames are not reordered
      * @param loss the fraction of frames that are dropped, from 0 to 1
@@ -63,18 +63,27 @@ public interface Faults {
      * @param forMillis the duration of the fault, or 0 for unlimited
      */
     record LinkFault(
-            Direction direction,
-            boolean partitioned,
+            @JsonProperty(defaultValue = "both") Direction direction,
+            @JsonProperty(defaultValue = "open") State state,
             long delayMillis,
             long jitterMillis,
             double loss,
             long bytesPerSecond,
             long forMillis) {
+        /** Drops all frames in both directions until the link is healed. */
+        public static final LinkFault PARTITION = new LinkFault(Direction.BOTH, State.PARTITIONED, 0, 0, 0, 0, 0);
+
         /** The direction of the affected frames. */
         public enum Direction {
             IN,
             OUT,
             BOTH
+        }
+
+        /** Whether frames pass, or are all lost as in a network partition. */
+        public enum State {
+            OPEN,
+            PARTITIONED
         }
 
         public LinkFault {
@@ -85,6 +94,10 @@ public interface Faults {
             if (!(loss >= 0 && loss <= 1)) {
                 throw new IllegalArgumentException("loss: " + loss + " (expected: 0 to 1)");
             }
+        }
+
+        public boolean partitioned() {
+            return state == State.PARTITIONED;
         }
 
         private static void requireAtLeastZero(String name, long value) {

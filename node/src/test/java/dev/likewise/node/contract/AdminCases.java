@@ -314,7 +314,7 @@ final class AdminCases {
     }
 
     private static List<ApiCase> faults() {
-        LinkFault fault = new LinkFault(LinkFault.Direction.IN, true, 1, 2, 0.5, 3, 4);
+        LinkFault fault = new LinkFault(LinkFault.Direction.IN, LinkFault.State.PARTITIONED, 1, 2, 0.5, 3, 4);
         ApiCase link = ApiCase.of("a link fault", "GET", LINK, "/v1/admin/links/eu")
                 .after(running -> running.faults.putLinkFault("eu", fault));
         ApiCase put = link.by("PUT")

@@ -31,8 +31,7 @@ class SessionHopTest {
     /** All of them fit into a session. */
     private static final int POSTS = 12;
 
-    private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-    private static final LinkFault SLOW = new LinkFault(LinkFault.Direction.OUT, false, 50, 0, 0, 0, 0);
+    private static final LinkFault SLOW = new LinkFault(LinkFault.Direction.OUT, LinkFault.State.OPEN, 50, 0, 0, 0, 0);
 
     @TempDir
     Path dir;
@@ -60,8 +59,8 @@ class SessionHopTest {
                 }
             }
             hop(nodes, HOPS / 2);
-            nodes.get(2).faults().orElseThrow().putLinkFault("us", PARTITIONED);
-            nodes.get(2).faults().orElseThrow().putLinkFault("eu", PARTITIONED);
+            nodes.get(2).faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
+            nodes.get(2).faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
             hop(nodes, HOPS - HOPS / 2);
             nodes.get(2).faults().orElseThrow().healLink("us");
             nodes.get(2).faults().orElseThrow().healLink("eu");
@@ -136,7 +135,7 @@ class SessionHopTest {
                 Node eu = cluster.bootstrap("eu");
                 await().until(() -> !us.view().peers().isEmpty()
                         && us.view().peers().get(0).state().equals("up"));
-                eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+                eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
                 // The age excludes the transit time of the request, so the like must be older than the unlike by more
                 // than that time, even on a busy machine.
                 long tappedAt = System.nanoTime() - Waits.TIMEOUT.toNanos();

@@ -73,7 +73,6 @@ class ColdStorageTest {
     private static final int KILLS = Integer.getInteger("kills", 5);
     private static final int POSTS = 6;
     private static final Schedule USUAL = new Schedule(Duration.ofMillis(20), Duration.ofDays(1), Duration.ofDays(7));
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     private final Random random = new Random(Long.getLong("seed", 26));
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -128,7 +127,7 @@ class ColdStorageTest {
         us.ok("import", file("post,base_count\np1,0\np2,30\n"));
         catchUp(us);
 
-        us.node().faults().orElseThrow().putLinkFault("eu", PARTITION);
+        us.node().faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         // The archive gets the later tap first.
         us.call("both", "PUT /v1/me/likes/p0", "{\"reaction\":\"wow\"}");
         tapWhileKilling(eu, us, eu);
@@ -139,7 +138,7 @@ class ColdStorageTest {
         catchUp(us);
 
         // The archive gets taps that are then lost with their disk.
-        us.node().faults().orElseThrow().putLinkFault("eu", PARTITION);
+        us.node().faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         eu.call("lost", "PUT /v1/me/likes/p0");
         catchUp(eu);
         ReplicaId lost = eu.node().view().self();
@@ -262,7 +261,7 @@ class ColdStorageTest {
         Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("drain-timeout", "20ms"));
         eu.call("ann", "PUT /v1/me/likes/p0");
         withRetries().until(() -> TestCluster.count(us.node(), "p0") == 1);
-        us.node().faults().orElseThrow().putLinkFault("eu", PARTITION);
+        us.node().faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         us.call("bob", "PUT /v1/me/likes/p0");
         catchUp(us);
         long export = newest().exportFirst();

@@ -48,9 +48,7 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     }
 
     private void links(Request request, Responder responder) {
-        Map<String, Object> links = new TreeMap<>();
-        faults().linkFaults().forEach((peer, list) -> links.put(peer, json(list)));
-        responder.respond(Response.json(Map.of("links", links)));
+        responder.respond(Response.json(Map.of("links", new TreeMap<>(faults().linkFaults()))));
     }
 
     private void link(Request request, Responder responder) {
@@ -64,7 +62,7 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     private void putLink(Request request, Responder responder) {
         Faults faults = faults();
         String peer = request.pathText("peer");
-        LinkFault fault = linkFault(JsonBody.read(request.body(), LinkFaultJson.class));
+        LinkFault fault = JsonBody.read(request.body(), LinkFault.class);
         orNotFound(() -> faults.putLinkFault(peer, fault));
         respondLink(responder, peer);
     }
@@ -73,22 +71,6 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
         String peer = request.pathText("peer");
         orNotFound(() -> faults().healLink(peer));
         respondLink(responder, peer);
-    }
-
-    private static LinkFault linkFault(LinkFaultJson body) {
-        try {
-            return new LinkFault(
-                    body.direction(),
-                    body.state() == FaultState.PARTITIONED,
-                    body.delayMillis(),
-                    body.jitterMillis(),
-                    body.loss(),
-                    body.bytesPerSecond(),
-                    body.forMillis());
-        } catch (IllegalArgumentException e) {
-            String message = e.getMessage();
-            throw ServiceException.field(message.split(":", 2)[0], message);
-        }
     }
 
     private static void orNotFound(Runnable change) {
@@ -130,39 +112,12 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     }
 
     private void respondLink(Responder responder, String peer) {
-        responder.respond(Response.json(new PeerFaults(peer, json(faultsOn(peer)))));
+        responder.respond(Response.json(new PeerFaults(peer, faultsOn(peer))));
     }
 
-    private record PeerFaults(String peer, List<LinkFaultJson> faults) {}
-
-    private record LinkFaultJson(
-            @JsonProperty(defaultValue = "both") LinkFault.Direction direction,
-            @JsonProperty(defaultValue = "open") FaultState state,
-            long delayMillis,
-            long jitterMillis,
-            double loss,
-            long bytesPerSecond,
-            long forMillis) {}
-
-    private enum FaultState {
-        OPEN,
-        PARTITIONED
-    }
+    private record PeerFaults(String peer, List<LinkFault> faults) {}
 
     private record ClockFault(@JsonProperty(required = true) long offsetMillis) {}
-
-    private static List<LinkFaultJson> json(List<LinkFault> list) {
-        return list.stream()
-                .map(fault -> new LinkFaultJson(
-                        fault.direction(),
-                        fault.partitioned() ? FaultState.PARTITIONED : FaultState.OPEN,
-                        fault.delayMillis(),
-                        fault.jitterMillis(),
-                        fault.loss(),
-                        fault.bytesPerSecond(),
-                        fault.forMillis()))
-                .toList();
-    }
 
     private void clock(Request request, Responder responder) {
         responder.respond(Response.json(new ClockFault(faults().clockOffsetMillis())));

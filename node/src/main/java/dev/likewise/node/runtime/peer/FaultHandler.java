@@ -163,7 +163,7 @@ final class FaultHandler extends ChannelDuplexHandler {
 
         private LinkFault current() {
             if (openedDuringPartition) {
-                return PeerFault.PARTITIONED;
+                return LinkFault.PARTITION;
             }
             return inbound ? fault().in() : fault().out();
         }

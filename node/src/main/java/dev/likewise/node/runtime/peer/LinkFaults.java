@@ -4,6 +4,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Faults.LinkFault.Direction;
+import dev.likewise.node.api.Faults.LinkFault.State;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -132,10 +133,7 @@ public final class LinkFaults {
      */
     record PeerFault(LinkFault in, long inUntil, LinkFault out, long outUntil) {
         /** Lets everything pass. */
-        static final LinkFault OPEN = new LinkFault(Direction.BOTH, false, 0, 0, 0, 0, 0);
-
-        /** Lets nothing pass. */
-        static final LinkFault PARTITIONED = new LinkFault(Direction.BOTH, true, 0, 0, 0, 0, 0);
+        static final LinkFault OPEN = new LinkFault(Direction.BOTH, State.OPEN, 0, 0, 0, 0, 0);
 
         static final PeerFault NONE = new PeerFault(OPEN, Long.MAX_VALUE, OPEN, Long.MAX_VALUE);
 
@@ -181,7 +179,7 @@ public final class LinkFaults {
         private static LinkFault directed(LinkFault fault, Direction direction) {
             return new LinkFault(
                     direction,
-                    fault.partitioned(),
+                    fault.state(),
                     fault.delayMillis(),
                     fault.jitterMillis(),
                     fault.loss(),

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class CellIdentityTest {
     private static final int LIKES = 400;
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     @TempDir
     Path dir;
@@ -166,7 +165,7 @@ class CellIdentityTest {
         int held = a().registersOf(0, Optional.empty(), LIKES).size();
 
         wipe("c-1");
-        a().faults().orElseThrow().putLinkFault("eu", PARTITION);
+        a().faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         Node again = nodes.start(config("c-1", b).with("gossip", address));
         await().until(() -> again.view().notReady().isEmpty());
         a().faults().orElseThrow().healLink("eu");

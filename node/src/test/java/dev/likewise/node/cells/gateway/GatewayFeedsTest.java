@@ -299,7 +299,7 @@ class GatewayFeedsTest {
         TestCluster cell = cells.cell("a", "us", "eu");
         startGateway();
         Node us = cell.get("us");
-        us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         Client far = new Client(cell.get("eu").httpAddress(), "ann");
         far.like("p");
         String ahead = far.ok("GET", "/v1/changes", "")

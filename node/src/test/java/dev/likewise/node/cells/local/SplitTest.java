@@ -52,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SplitTest {
     private static final int USERS = 6_000;
     private static final List<String> URLS = List.of("http://127.0.0.1:1");
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final RegisterKey WORDS =
             new RegisterKey(Subject.comments("quiet"), "01900000-0000-7000-8000-000000000000");
 
@@ -300,7 +299,7 @@ class SplitTest {
     private void partitionRegions(boolean partitioned) {
         for (String name : List.of("eu-a", "eu-b")) {
             if (partitioned) {
-                nodes.get(name).faults().orElseThrow().putLinkFault("us", PARTITION);
+                nodes.get(name).faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             } else {
                 nodes.get(name).faults().orElseThrow().healLink("us");
             }
@@ -451,7 +450,7 @@ class SplitTest {
                 .hasMessageContaining("no split is running");
         Node b = nodes.get("eu-b");
         ReplicaId first = b.view().self();
-        b.faults().orElseThrow().putLinkFault("eu", PARTITION);
+        b.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         like("eu-b", "p", 200, 400);
         stop("eu-b");
         TestCells.proposeSplit(nodes.get("eu-a"), "b");

@@ -5,11 +5,10 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.Stamp;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
@@ -21,7 +20,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code /v1/changes} and {@code /v1/export} with real nodes. */
 @Slow
 class ChangesRegionsTest {
-    private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-
     @TempDir
     Path dir;
 
@@ -56,7 +52,8 @@ class ChangesRegionsTest {
     }
 
     private static RegisterKey key(JsonNode like) {
-        return RegisterKey.like(like.required("post").textValue(), like.required("user").textValue());
+        return RegisterKey.like(
+                like.required("post").textValue(), like.required("user").textValue());
     }
 
     private static boolean liked(JsonNode like) {
@@ -122,7 +119,9 @@ class ChangesRegionsTest {
             assertThat(read("/v1/changes?of=likes", export.cursor(), us).changes())
                     .singleElement()
                     .matches(change -> !liked(change)
-                            && Stamp.parse(change.required("version").textValue()).replica().equals(eu.view().self()));
+                            && Stamp.parse(change.required("version").textValue())
+                                    .replica()
+                                    .equals(eu.view().self()));
             assertThat(read("/v1/changes?of=counts", counts.cursor(), us).counts())
                     .isEqualTo(Map.of("p0", 8L));
         }
@@ -135,7 +134,7 @@ class ChangesRegionsTest {
             Node eu = cluster.bootstrap("eu");
             likes(eu, 1, 2);
             cluster.awaitConverged();
-            eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+            eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             tap(us, "p", "ann", true).get();
             tap(eu, "p", "bob", true).get();
 
@@ -160,7 +159,7 @@ class ChangesRegionsTest {
             Node eu = cluster.bootstrap("eu");
             tap(eu, "a", "ann", true).get();
             cluster.awaitConverged();
-            eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+            eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             cluster.stop("us");
             cluster.saveDisk("us");
             Node us = cluster.start(cluster.config("us"));
@@ -198,8 +197,8 @@ class ChangesRegionsTest {
             ReplicaId lost = us.view().self();
             tap(us, "p", "ann", true).get();
             cluster.awaitConverged();
-            eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
-            eu.faults().orElseThrow().putLinkFault("ap", PARTITIONED);
+            eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
+            eu.faults().orElseThrow().putLinkFault("ap", LinkFault.PARTITION);
             tap(us, "p", "bob", true).get();
             await().until(() -> read("/v1/export?of=likes", null, ap).changes().size() == 2);
             String cursor = read("/v1/changes?of=likes", "0", us).cursor();
@@ -227,7 +226,7 @@ class ChangesRegionsTest {
             likes(eu, 1, 2);
             cluster.awaitConverged();
             String before = read("/v1/changes?of=likes", "end", eu).cursor();
-            eu.faults().orElseThrow().putLinkFault("us", PARTITIONED);
+            eu.faults().orElseThrow().putLinkFault("us", LinkFault.PARTITION);
             tap(us, "p", "ann", true).get();
             tap(eu, "p", "ann", false).get();
             String afterUnlike = read("/v1/changes?of=likes", before, eu).cursor();

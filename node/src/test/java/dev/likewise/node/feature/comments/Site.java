@@ -33,7 +33,6 @@ import org.awaitility.core.ThrowingRunnable;
 /** A test site: real nodes that verify tokens, and its users. */
 public final class Site implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 
     public final TestCluster cluster;
     private final Path tokens;
@@ -62,7 +61,7 @@ public final class Site implements AutoCloseable {
     }
 
     public static void partition(Node node, String region) {
-        node.faults().orElseThrow().putLinkFault(region, PARTITION);
+        node.faults().orElseThrow().putLinkFault(region, LinkFault.PARTITION);
     }
 
     public static void heal(Node node, String region) {

@@ -3,10 +3,6 @@ package dev.likewise.node.feature.erasure;
 import static dev.likewise.node.TestCluster.count;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.BinaryOperator;
-import java.util.Comparator;
-import dev.likewise.node.testing.TestJson;
-import dev.likewise.crdt.Stamp;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
@@ -15,20 +11,20 @@ import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ReportedText;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.feature.changes.ChangeLines;
 import dev.likewise.node.feature.erasure.Erasures.ErasureFindings;
 import dev.likewise.node.feature.erasure.Erasures.ErasureState;
+import dev.likewise.node.testing.TestJson;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -43,12 +39,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -250,7 +248,8 @@ class ErasureAcrossRegionsTest {
                         ap.erasures().status(bots).toCompletableFuture().get().erasures())
                 .allMatch(one -> one.state() == ErasureState.REMOVED && one.likes() == 0));
         // A later tombstone of the same user comes from settling.
-        Map<List<JsonNode>, Stamp> firstUnlikes = feed(us).body().lines()
+        Map<List<JsonNode>, Stamp> firstUnlikes = feed(us).body()
+                .lines()
                 .map(TestJson::tree)
                 .filter(line -> !line.required("liked").booleanValue())
                 .collect(Collectors.toMap(
@@ -458,9 +457,7 @@ class ErasureAcrossRegionsTest {
 
     private static void partition(Node node, String peer, boolean partition) {
         if (partition) {
-            node.faults()
-                    .orElseThrow()
-                    .putLinkFault(peer, new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+            node.faults().orElseThrow().putLinkFault(peer, LinkFault.PARTITION);
         } else {
             node.faults().orElseThrow().healLink(peer);
         }

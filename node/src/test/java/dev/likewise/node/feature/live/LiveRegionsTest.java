@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A subscriber in one region sees the taps of another, and the converged count after a partition heals. */
 @Slow
 class LiveRegionsTest {
-    private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final String COUNT = "\"count\":";
 
     @TempDir
@@ -74,7 +73,9 @@ class LiveRegionsTest {
             Node eu = withLongTick(cluster, "eu");
             us.faults()
                     .orElseThrow()
-                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, delayMillis, 0, 0, 0, 0));
+                    .putLinkFault(
+                            "eu",
+                            new LinkFault(LinkFault.Direction.OUT, LinkFault.State.OPEN, delayMillis, 0, 0, 0, 0));
             long[] millis = new long[posts];
             for (int post = 0; post < posts; post++) {
                 Iterator<Long> watcher = watch(eu, "p" + post);
@@ -120,7 +121,7 @@ class LiveRegionsTest {
                 await(watcher, 1);
             }
 
-            nodes.get(0).faults().orElseThrow().putLinkFault("eu", PARTITIONED);
+            nodes.get(0).faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
             for (int user = 0; user < 50; user++) {
                 tap(nodes.get(0), "p", "us-" + user, true).get();
                 tap(nodes.get(1), "p", "eu-" + user, true).get();

@@ -30,7 +30,6 @@ import org.awaitility.core.ThrowingRunnable;
  */
 record ViewerClient(Node node, String token) {
     private static final int LINES_MAX = 10_000;
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -39,7 +38,7 @@ record ViewerClient(Node node, String token) {
     }
 
     static void partition(Node node, String... regions) {
-        List.of(regions).forEach(region -> node.faults().orElseThrow().putLinkFault(region, PARTITION));
+        List.of(regions).forEach(region -> node.faults().orElseThrow().putLinkFault(region, LinkFault.PARTITION));
     }
 
     static void heal(Node node, String... regions) {

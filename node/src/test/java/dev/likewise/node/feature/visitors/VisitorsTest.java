@@ -56,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Visitors and their adoption, on two real regions. Each test has its own posts and accounts. */
 @Slow
 class VisitorsTest {
-    private static final LinkFault PARTITIONED = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -107,7 +106,7 @@ class VisitorsTest {
 
     private static void partition() {
         ThroughGateway.awaitConverged(cluster);
-        ThroughGateway.cells(us).forEach(node -> node.faults().orElseThrow().putLinkFault("eu", PARTITIONED));
+        ThroughGateway.cells(us).forEach(node -> node.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION));
     }
 
     private static Response call(Node node, String method, String path, String token, Map<String, ?> body) {

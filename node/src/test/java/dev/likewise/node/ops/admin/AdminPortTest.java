@@ -214,7 +214,9 @@ class AdminPortTest {
 
         assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
         assertThat(running.faults.linkFaults())
-                .containsEntry("eu/eu-1", List.of(new LinkFault(LinkFault.Direction.IN, true, 0, 0, 0.5, 0, 100)));
+                .containsEntry(
+                        "eu/eu-1",
+                        List.of(new LinkFault(LinkFault.Direction.IN, LinkFault.State.PARTITIONED, 0, 0, 0.5, 0, 100)));
         Map<String, Object> fault = Map.of(
                 "direction", "in",
                 "state", "partitioned",

@@ -31,7 +31,6 @@ import org.openqa.selenium.Keys;
 /** Injects failures into real nodes, and checks the health that another node reports. */
 @Slow
 class ClusterHealthTest {
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final String TOKEN = "a-token-of-the-admin-port";
 
     @RegisterExtension
@@ -72,7 +71,7 @@ class ClusterHealthTest {
             assertThat(Scrape.get(eu.adminAddress(), "/readyz").statusCode()).isEqualTo(200);
             eu.faults().orElseThrow().putDiskFault(DiskFault.NONE);
 
-            us.faults().orElseThrow().putLinkFault("ap/ap-1", PARTITION);
+            us.faults().orElseThrow().putLinkFault("ap/ap-1", LinkFault.PARTITION);
             Health partitioned = awaitAlerts(us, "LikewiseLinkDown");
             assertThat(partitioned.headline()).isEqualTo("us/us-1 has no link to ap/ap-1");
             assertThat(partitioned.issues().get(0).detail()).contains("as_of cannot advance on either node");

@@ -41,8 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Backs up real nodes while they accept taps, and restores them. */
 @Slow
 class BackupTest {
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-
     @TempDir
     Path dir;
 
@@ -85,7 +83,7 @@ class BackupTest {
 
     private static void partition(TestCluster cluster, String region, String... peers) {
         for (String peer : peers) {
-            cluster.get(region).faults().orElseThrow().putLinkFault(peer, PARTITION);
+            cluster.get(region).faults().orElseThrow().putLinkFault(peer, LinkFault.PARTITION);
         }
     }
 

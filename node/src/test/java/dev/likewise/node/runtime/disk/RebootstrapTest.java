@@ -28,14 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Disks of real nodes that are rolled back or copied, as by restored backups and cloned machines. */
 @Slow
 class RebootstrapTest {
-    private static final LinkFault PARTITION = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-
     @TempDir
     Path dir;
 
     private static void partition(Node node, String... peers) {
         for (String peer : peers) {
-            node.faults().orElseThrow().putLinkFault(peer, PARTITION);
+            node.faults().orElseThrow().putLinkFault(peer, LinkFault.PARTITION);
         }
     }
 

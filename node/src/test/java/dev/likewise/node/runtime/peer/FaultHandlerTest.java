@@ -9,6 +9,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Faults.LinkFault.Direction;
+import dev.likewise.node.api.Faults.LinkFault.State;
 import dev.likewise.node.runtime.peer.FrameCodec.MalformedFrame;
 import dev.likewise.node.runtime.peer.LinkFaults.Directory;
 import dev.likewise.replication.proto.DeltasFrame;
@@ -110,7 +111,7 @@ class FaultHandlerTest {
 
     private static LinkFault fault(
             Direction direction, boolean partitioned, long delay, long jitter, double loss, long rate) {
-        return new LinkFault(direction, partitioned, delay, jitter, loss, rate, 0);
+        return new LinkFault(direction, partitioned ? State.PARTITIONED : State.OPEN, delay, jitter, loss, rate, 0);
     }
 
     @Test
@@ -313,7 +314,7 @@ class FaultHandlerTest {
     @Test
     void timedFaultExpires() {
         dialed();
-        faults.put("us", new LinkFault(Direction.BOTH, true, 0, 0, 0, 0, 500));
+        faults.put("us", new LinkFault(Direction.BOTH, State.PARTITIONED, 0, 0, 0, 0, 500));
         write(1);
         pass(499);
         faults.expire();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Faults.LinkFault.Direction;
+import dev.likewise.node.api.Faults.LinkFault.State;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.testkit.Slow;
@@ -36,7 +37,7 @@ class LinkFaultsOverSocketsTest {
     }
 
     private static LinkFault partition(Direction direction, long forMillis) {
-        return new LinkFault(direction, true, 0, 0, 0, 0, forMillis);
+        return new LinkFault(direction, State.PARTITIONED, 0, 0, 0, 0, forMillis);
     }
 
     /** Advances the clock repeatedly, because a frame that is still in flight restarts the timeout. */
@@ -139,7 +140,7 @@ class LinkFaultsOverSocketsTest {
     @Test
     void aDelayIsSeenInTheRoundTripAndKeepsTheOrder() {
         connect(TestNode.HASTY);
-        eu.links.faults().put("us", new LinkFault(Direction.BOTH, false, 80, 20, 0, 0, 0));
+        eu.links.faults().put("us", new LinkFault(Direction.BOTH, State.OPEN, 80, 20, 0, 0, 0));
         long start = System.nanoTime();
         List<Long> sent = new ArrayList<>();
         for (long seq = 1; seq <= 50; seq++) {
@@ -157,7 +158,7 @@ class LinkFaultsOverSocketsTest {
     @Test
     void lossCostsFramesButNotTheLink() {
         connect(TestNode.HASTY);
-        eu.links.faults().put("us", new LinkFault(Direction.OUT, false, 0, 0, 0.5, 0, 0));
+        eu.links.faults().put("us", new LinkFault(Direction.OUT, State.OPEN, 0, 0, 0.5, 0, 0));
         for (long seq = 1; seq <= 400; seq++) {
             eu.sendDeltas(us, 10, seq);
         }

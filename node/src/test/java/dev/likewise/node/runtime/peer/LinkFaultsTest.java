@@ -8,14 +8,13 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Faults.LinkFault.Direction;
+import dev.likewise.node.api.Faults.LinkFault.State;
 import dev.likewise.node.runtime.peer.LinkFaults.Directory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class LinkFaultsTest {
-    private static final LinkFault PARTITION = new LinkFault(Direction.BOTH, true, 0, 0, 0, 0, 0);
-
     private final AtomicLong ticks = new AtomicLong();
     private final AtomicInteger changes = new AtomicInteger();
     private final Directory directory =
@@ -44,7 +43,7 @@ class LinkFaultsTest {
         assertThatThrownBy(() -> twins.resolve("n1"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("'n1' matches several peers of eu/eu-1: specify one of ap/n1, us/n1");
-        assertThatThrownBy(() -> faults.put("ap", PARTITION))
+        assertThatThrownBy(() -> faults.put("ap", LinkFault.PARTITION))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("'ap' is not a peer of eu/eu-1: its peers are eu/eu-2, us/us-1, us/us-2");
         assertThatThrownBy(() -> faults.heal("eu-1"))
@@ -66,33 +65,34 @@ class LinkFaultsTest {
 
     @Test
     void eachDirectionHasItsOwnFaultAndTheLastOneWins() {
-        LinkFault slowOut = new LinkFault(Direction.OUT, false, 50, 0, 0, 0, 0);
-        faults.put("us-1", PARTITION);
+        LinkFault slowOut = new LinkFault(Direction.OUT, State.OPEN, 50, 0, 0, 0, 0);
+        faults.put("us-1", LinkFault.PARTITION);
         assertThat(faults.active()).containsOnlyKeys("us/us-1");
-        assertThat(faults.active().get("us/us-1")).containsExactly(PARTITION);
+        assertThat(faults.active().get("us/us-1")).containsExactly(LinkFault.PARTITION);
 
         faults.put("us-1", slowOut);
 
         assertThat(faults.active().get("us/us-1"))
-                .containsExactly(new LinkFault(Direction.IN, true, 0, 0, 0, 0, 0), slowOut);
+                .containsExactly(new LinkFault(Direction.IN, State.PARTITIONED, 0, 0, 0, 0, 0), slowOut);
         assertThat(faults.of("us/us-1").isPartitioned()).isTrue();
     }
 
     @Test
     void anOpenFaultHealsItsDirection() {
-        faults.put("us-1", PARTITION);
-        faults.put("us-1", new LinkFault(Direction.IN, false, 0, 0, 0, 0, 0));
-        assertThat(faults.active().get("us/us-1")).containsExactly(new LinkFault(Direction.OUT, true, 0, 0, 0, 0, 0));
+        faults.put("us-1", LinkFault.PARTITION);
+        faults.put("us-1", new LinkFault(Direction.IN, State.OPEN, 0, 0, 0, 0, 0));
+        assertThat(faults.active().get("us/us-1"))
+                .containsExactly(new LinkFault(Direction.OUT, State.PARTITIONED, 0, 0, 0, 0, 0));
 
-        faults.put("us-1", new LinkFault(Direction.OUT, false, 0, 0, 0, 0, 0));
+        faults.put("us-1", new LinkFault(Direction.OUT, State.OPEN, 0, 0, 0, 0, 0));
 
         assertThat(faults.active()).isEmpty();
     }
 
     @Test
     void eachDirectionHealsAtItsOwnTime() {
-        faults.put("us-1", new LinkFault(Direction.IN, true, 0, 0, 0, 0, 100));
-        faults.put("us-1", new LinkFault(Direction.OUT, true, 0, 0, 0, 0, 200));
+        faults.put("us-1", new LinkFault(Direction.IN, State.PARTITIONED, 0, 0, 0, 0, 100));
+        faults.put("us-1", new LinkFault(Direction.OUT, State.PARTITIONED, 0, 0, 0, 0, 200));
         int before = changes.get();
 
         ticks.set(99);
@@ -110,7 +110,7 @@ class LinkFaultsTest {
 
     @Test
     void aRegionMeansAllItsNodes() {
-        faults.put("us", PARTITION);
+        faults.put("us", LinkFault.PARTITION);
         assertThat(faults.active()).containsOnlyKeys("us/us-1", "us/us-2");
         faults.heal("us-1");
         assertThat(faults.active()).containsOnlyKeys("us/us-2");

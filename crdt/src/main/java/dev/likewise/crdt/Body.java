@@ -79,12 +79,12 @@ public final class Body {
     }
 
     void writeTo(Canonical.Output out) {
-        out.unsigned(rank);
+        out.varint(rank);
         out.bytes(bytes);
     }
 
     static Body readFrom(Canonical.Input in) {
-        Body body = of(in.unsigned(), in.bytes());
+        Body body = of(in.varint(), in.bytes());
         in.require(!body.isNone(), "an empty, unranked body");
         return body;
     }

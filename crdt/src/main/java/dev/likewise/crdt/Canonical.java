@@ -1,9 +1,5 @@
 package dev.likewise.crdt;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -47,7 +43,7 @@ public final class Canonical<T> {
     /** Encodes a value. */
     public byte[] encode(T value) {
         Output out = new Output();
-        out.unsigned(VERSION);
+        out.varint(VERSION);
         writer.accept(value, out);
         return out.toBytes();
     }
@@ -59,7 +55,7 @@ public final class Canonical<T> {
      */
     public T decode(byte[] bytes) {
         Input in = new Input(bytes);
-        long version = in.unsigned();
+        long version = in.varint();
         in.require(version == VERSION, "version " + version + " (expected: " + VERSION + ")");
         T value = reader.apply(in);
         in.end();
@@ -67,49 +63,24 @@ public final class Canonical<T> {
     }
 
     /** Writes fields. */
-    static final class Output {
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    static final class Output extends ByteWriter {
+        private static final int USUAL_BYTES = 64;
 
-        void unsigned(long value) {
-            long rest = value;
-            while ((rest & ~0x7fL) != 0) {
-                bytes.write((int) ((rest & 0x7f) | 0x80));
-                rest >>>= 7;
-            }
-            bytes.write((int) rest);
-        }
-
-        void signed(long value) {
-            unsigned((value << 1) ^ (value >> 63));
-        }
-
-        void fixed64(long value) {
-            for (int shift = 56; shift >= 0; shift -= 8) {
-                bytes.write((int) (value >>> shift));
-            }
-        }
-
-        void count(int n) {
-            unsigned(n);
-        }
-
-        void text(String text) {
-            bytes(Ids.utf8(text));
+        Output() {
+            super(USUAL_BYTES);
         }
 
         void strings(List<String> texts) {
-            count(texts.size());
+            varint(texts.size());
             texts.forEach(this::text);
         }
 
         void range(UserRange range) {
-            unsigned(range.from());
-            unsigned(range.to());
+            varint(range.from()).varint(range.to());
         }
 
         void bytes(byte[] some) {
-            count(some.length);
-            bytes.write(some, 0, some.length);
+            varint(some.length).raw(some);
         }
 
         void replica(ReplicaId replica) {
@@ -117,72 +88,19 @@ public final class Canonical<T> {
         }
 
         void stamp(Stamp stamp) {
-            fixed64(stamp.time().packed());
+            u64(stamp.time().packed());
             replica(stamp.replica());
-        }
-
-        byte[] toBytes() {
-            return bytes.toByteArray();
         }
     }
 
-    /**
-     * Reads fields, rejecting any bytes that {@link Output} would not write, so that each value has exactly one
-     * encoding. Errors are {@link IllegalArgumentException}s that name the problem and its position.
-     */
-    static final class Input {
-        private final ByteBuffer bytes;
-
+    /** Reads what {@link Output} wrote. */
+    static final class Input extends ByteReader {
         Input(byte[] bytes) {
-            this.bytes = ByteBuffer.wrap(bytes);
-        }
-
-        long unsigned() {
-            long value = 0;
-            for (int shift = 0; shift < 64; shift += 7) {
-                byte b = next();
-                require(shift < 63 || (b & 0xfe) == 0, "a number above 64 bits");
-                value |= (long) (b & 0x7f) << shift;
-                if (b >= 0) {
-                    require(b != 0 || shift == 0, "a number with leading zeros");
-                    return value;
-                }
-            }
-            throw fault("an unterminated number");
-        }
-
-        long signed() {
-            long zigzag = unsigned();
-            return (zigzag >>> 1) ^ -(zigzag & 1);
-        }
-
-        long fixed64() {
-            require(bytes.remaining() >= Long.BYTES, "a truncated number");
-            return bytes.getLong();
-        }
-
-        /** Reads a number of items. Each item takes at least one byte, so the remaining bytes bound the number. */
-        int count() {
-            long n = unsigned();
-            require(n >= 0 && n <= bytes.remaining(), "a count beyond the end");
-            return (int) n;
-        }
-
-        String text() {
-            int length = count();
-            ByteBuffer slice = bytes.slice(bytes.position(), length);
-            bytes.position(bytes.position() + length);
-            try {
-                return StandardCharsets.UTF_8.newDecoder().decode(slice).toString();
-            } catch (CharacterCodingException e) {
-                throw new IllegalArgumentException("canonical form: not UTF-8 before byte " + bytes.position(), e);
-            }
+            super(bytes);
         }
 
         byte[] bytes() {
-            byte[] some = new byte[count()];
-            bytes.get(some);
-            return some;
+            return raw(count());
         }
 
         List<String> strings() {
@@ -195,7 +113,7 @@ public final class Canonical<T> {
         }
 
         UserRange range() {
-            return new UserRange(unsigned(), unsigned());
+            return new UserRange(varint(), varint());
         }
 
         ReplicaId replica() {
@@ -207,30 +125,7 @@ public final class Canonical<T> {
         }
 
         Stamp stamp() {
-            return new Stamp(new HybridTimestamp(fixed64()), replica());
-        }
-
-        void require(boolean valid, String fault) {
-            if (!valid) {
-                throw fault(fault);
-            }
-        }
-
-        boolean hasMore() {
-            return bytes.hasRemaining();
-        }
-
-        void end() {
-            require(!bytes.hasRemaining(), "trailing bytes");
-        }
-
-        private byte next() {
-            require(bytes.hasRemaining(), "a truncated number");
-            return bytes.get();
-        }
-
-        private IllegalArgumentException fault(String fault) {
-            return new IllegalArgumentException("canonical form: " + fault + " at byte " + bytes.position());
+            return new Stamp(new HybridTimestamp(u64()), replica());
         }
     }
 }

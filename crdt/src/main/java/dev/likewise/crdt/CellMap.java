@@ -359,16 +359,16 @@ public final class CellMap {
     }
 
     void writeTo(Canonical.Output out) {
-        out.count(entries.size());
+        out.varint(entries.size());
         for (CellAssignment entry : entries) {
             out.text(entry.name());
-            out.unsigned(entry.version());
-            out.unsigned(entry.from());
+            out.varint(entry.version());
+            out.varint(entry.from());
             out.strings(entry.urls());
             out.text(entry.stage().name());
             out.strings(entry.clusters());
             out.strings(entry.voters());
-            out.fixed64(entry.cutoverMicros());
+            out.u64(entry.cutoverMicros());
         }
     }
 
@@ -377,13 +377,13 @@ public final class CellMap {
         for (int left = in.count(); left > 0; left--) {
             CellAssignment entry = new CellAssignment(
                     in.text(),
-                    in.unsigned(),
-                    in.unsigned(),
+                    in.varint(),
+                    in.varint(),
                     in.strings(),
                     CellStage.valueOf(in.text()),
                     in.strings(),
                     readSorted(in),
-                    in.fixed64());
+                    in.u64());
             in.require(read.isEmpty() || BY_KEY.compare(read.get(read.size() - 1), entry) < 0, "cells out of order");
             read.add(entry);
         }

@@ -76,18 +76,18 @@ public record ClusterMember(
     }
 
     void writeTo(Canonical.Output out) {
-        out.unsigned(addressVersion);
+        out.varint(addressVersion);
         out.strings(gossip);
         out.strings(http);
-        out.unsigned((retired ? RETIRED : 0) | (synced ? SYNCED : 0));
+        out.varint((retired ? RETIRED : 0) | (synced ? SYNCED : 0));
         out.text(cell);
     }
 
     static ClusterMember readFrom(Canonical.Input in) {
-        long version = in.unsigned();
+        long version = in.varint();
         List<String> gossip = in.strings();
         List<String> http = in.strings();
-        long flags = in.unsigned();
+        long flags = in.varint();
         in.require((flags & ~(RETIRED | SYNCED)) == 0, "an unknown flag");
         return new ClusterMember(version, gossip, http, (flags & RETIRED) != 0, in.text(), (flags & SYNCED) != 0);
     }

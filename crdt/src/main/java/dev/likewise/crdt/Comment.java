@@ -142,7 +142,7 @@ public record Comment(
         Canonical.Input in = new Canonical.Input(body.bytes());
         // A later version may add fields at the end.
         return new Comment(
-                status, in.text(), in.text(), in.text(), in.unsigned(), in.hasMore() && (in.unsigned() & LOCKED) != 0);
+                status, in.text(), in.text(), in.text(), in.varint(), in.hasMore() && (in.varint() & LOCKED) != 0);
     }
 
     /** Whether the comment is in the moderation queue even if nobody has reported it. */
@@ -276,9 +276,9 @@ public record Comment(
         out.text(author);
         out.text(text);
         out.text(replyTo);
-        out.unsigned(editedMillis);
+        out.varint(editedMillis);
         if (locked) {
-            out.unsigned(LOCKED);
+            out.varint(LOCKED);
         }
         return Body.of(rank, out.toBytes());
     }

@@ -13,7 +13,7 @@ public record CommentReport(String reason, long editedMillis) {
     public static Optional<CommentReport> in(Body body) {
         try {
             Canonical.Input in = new Canonical.Input(body.bytes());
-            return Optional.of(new CommentReport(in.text(), in.unsigned()));
+            return Optional.of(new CommentReport(in.text(), in.varint()));
         } catch (IllegalArgumentException unreadable) {
             return Optional.empty();
         }
@@ -23,7 +23,7 @@ public record CommentReport(String reason, long editedMillis) {
     public Body body() {
         Canonical.Output out = new Canonical.Output();
         out.text(reason);
-        out.unsigned(editedMillis);
+        out.varint(editedMillis);
         return Body.of(Body.UNRANKED, out.toBytes());
     }
 

@@ -54,11 +54,11 @@ public record CounterEntry(long positive, long negative) {
     }
 
     void writeTo(Canonical.Output out) {
-        out.unsigned(positive);
-        out.unsigned(negative);
+        out.varint(positive);
+        out.varint(negative);
     }
 
     static CounterEntry readFrom(Canonical.Input in) {
-        return new CounterEntry(in.unsigned(), in.unsigned());
+        return new CounterEntry(in.varint(), in.varint());
     }
 }

@@ -147,10 +147,10 @@ public final class Credits {
     }
 
     void writeTo(Canonical.Output out) {
-        out.count(replicas.length);
+        out.varint(replicas.length);
         for (int i = 0; i < replicas.length; i++) {
             out.replica(replicas[i]);
-            out.signed(amounts[i]);
+            out.zigzag(amounts[i]);
         }
     }
 
@@ -160,7 +160,7 @@ public final class Credits {
         int[] values = new int[n];
         for (int i = 0; i < n; i++) {
             ids[i] = in.counterEntry();
-            long amount = in.signed();
+            long amount = in.zigzag();
             in.require(amount != 0 && isAmount(amount), "a credit that is zero or out of range");
             values[i] = (int) amount;
             in.require(i == 0 || ids[i - 1].compareTo(ids[i]) < 0, "credits out of order");

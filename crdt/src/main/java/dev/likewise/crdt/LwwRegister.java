@@ -137,9 +137,9 @@ public record LwwRegister(Stamp stamp, boolean present, Credits credits, HybridT
     void writeTo(Canonical.Output out) {
         out.stamp(stamp);
         boolean withSince = !since.equals(stamp.time());
-        out.unsigned((present ? PRESENT : 0) | (body.isNone() ? 0 : WITH_BODY) | (withSince ? WITH_SINCE : 0));
+        out.varint((present ? PRESENT : 0) | (body.isNone() ? 0 : WITH_BODY) | (withSince ? WITH_SINCE : 0));
         if (withSince) {
-            out.fixed64(since.packed());
+            out.u64(since.packed());
         }
         credits.writeTo(out);
         if (!body.isNone()) {
@@ -149,10 +149,10 @@ public record LwwRegister(Stamp stamp, boolean present, Credits credits, HybridT
 
     static LwwRegister readFrom(Canonical.Input in) {
         Stamp stamp = in.stamp();
-        long flags = in.unsigned();
+        long flags = in.varint();
         in.require((flags & ~(PRESENT | WITH_BODY | WITH_SINCE)) == 0, "an unknown flag");
         boolean withSince = (flags & WITH_SINCE) != 0;
-        HybridTimestamp since = withSince ? new HybridTimestamp(in.fixed64()) : stamp.time();
+        HybridTimestamp since = withSince ? new HybridTimestamp(in.u64()) : stamp.time();
         in.require(!withSince || !since.equals(stamp.time()), "a date that repeats the time of the stamp");
         Credits credits = Credits.readFrom(in);
         Body body = (flags & WITH_BODY) == 0 ? Body.NONE : Body.readFrom(in);

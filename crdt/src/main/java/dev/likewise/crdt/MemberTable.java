@@ -195,8 +195,8 @@ public final class MemberTable {
     }
 
     void writeTo(Canonical.Output out) {
-        out.fixed64(cluster.value());
-        out.count(members.size());
+        out.u64(cluster.value());
+        out.varint(members.size());
         members.forEach((id, member) -> {
             out.replica(id);
             member.writeTo(out);
@@ -207,7 +207,7 @@ public final class MemberTable {
     }
 
     static MemberTable readFrom(Canonical.Input in) {
-        ClusterId cluster = new ClusterId(in.fixed64());
+        ClusterId cluster = new ClusterId(in.u64());
         NavigableMap<ReplicaId, ClusterMember> read = new TreeMap<>();
         int n = in.count();
         for (int i = 0; i < n; i++) {

@@ -201,7 +201,7 @@ public final class PnVector {
     }
 
     void writeTo(Canonical.Output out) {
-        out.count(replicas.length);
+        out.varint(replicas.length);
         forEach((replica, entry) -> {
             out.replica(replica);
             entry.writeTo(out);

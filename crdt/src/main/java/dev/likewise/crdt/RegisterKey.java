@@ -65,13 +65,13 @@ public record RegisterKey(Subject subject, String element) implements Comparable
     }
 
     void writeTo(Canonical.Output out) {
-        out.unsigned(subject.relation().id());
+        out.varint(subject.relation().id());
         out.text(subject.qualifiedId());
         out.text(element);
     }
 
     static RegisterKey readFrom(Canonical.Input in) {
-        long relation = in.unsigned();
+        long relation = in.varint();
         in.require(relation >= 1 && relation <= Relation.MAX, "a relation out of range");
         return new RegisterKey(Subject.decode((int) relation, in.text()), Ids.check("member", in.text()));
     }

@@ -19,8 +19,8 @@
  *       {@code dev.likewise.replication}.
  * </ul>
  *
- * <p>This package uses no system clock, threads, logging, randomness or I/O. All types except the clock are immutable,
- * and {@link dev.likewise.crdt.Canonical} defines their binary encoding.
+ * <p>This package uses no system clock, threads, logging, randomness or I/O. All values are immutable, and
+ * {@link dev.likewise.crdt.Canonical} defines their binary encoding.
  *
  * <p>References:
  *

@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.store;
 
 import dev.likewise.common.PrivateFiles;
+import dev.likewise.crdt.ByteReader;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;

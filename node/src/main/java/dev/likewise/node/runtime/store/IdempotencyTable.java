@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.store;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.crdt.ByteReader;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.runtime.store.Keys.Family;

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.crdt.ByteWriter;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.node.runtime.store.Keys.Family;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,6 +1,9 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.node.runtime.store.Keys.Family;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.function.ToIntFunction;
 
 /**
@@ -59,7 +62,7 @@ final class NativeBatch {
 
     /** Returns the batch built so far. */
     byte[] toBytes() {
-        out.patchLittleEndian32(COUNT_AT, rows);
+        ByteBuffer.wrap(out.array()).order(ByteOrder.LITTLE_ENDIAN).putInt(COUNT_AT, rows);
         return out.toBytes();
     }
 }

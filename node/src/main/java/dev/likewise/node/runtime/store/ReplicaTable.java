@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.crdt.ByteReader;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.runtime.store.Keys.Family;
 import java.util.ArrayList;

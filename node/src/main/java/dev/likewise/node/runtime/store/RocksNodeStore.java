@@ -1,6 +1,8 @@
 package dev.likewise.node.runtime.store;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.crdt.ByteReader;
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Relation;

@@ -1,5 +1,7 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.crdt.ByteReader;
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 

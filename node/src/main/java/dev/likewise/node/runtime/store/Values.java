@@ -1,6 +1,8 @@
 package dev.likewise.node.runtime.store;
 
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.ByteReader;
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;

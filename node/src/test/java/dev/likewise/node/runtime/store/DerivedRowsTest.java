@@ -5,6 +5,8 @@ import static dev.likewise.node.runtime.store.StoreFiles.B;
 import static dev.likewise.node.runtime.store.StoreFiles.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.ByteReader;
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.DerivedEntry;

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.store;
 
+import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;

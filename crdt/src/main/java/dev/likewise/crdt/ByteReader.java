@@ -1,103 +1,100 @@
-package dev.likewise.node.runtime.store;
+package dev.likewise.crdt;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads what {@link ByteWriter} wrote. Corrupt input causes an {@link IllegalArgumentException}, which
- * {@link Keys.Family#decode} turns into an error for operators.
+ * Reads what {@link ByteWriter} wrote, and rejects any bytes that it would not write, so that each value has exactly one
+ * encoding. Errors are {@link IllegalArgumentException}s that name the problem and its position. Not thread-safe.
  */
-final class ByteReader {
+public class ByteReader {
     private final ByteBuffer bytes;
 
-    ByteReader(byte[] bytes) {
+    public ByteReader(byte[] bytes) {
         this(bytes, 0);
     }
 
-    ByteReader(byte[] bytes, int offset) {
+    public ByteReader(byte[] bytes, int offset) {
         this.bytes = ByteBuffer.wrap(bytes).position(offset);
     }
 
-    int u8() {
-        require(1);
+    public int u8() {
+        requireBytes(1);
         return bytes.get() & 0xff;
     }
 
-    int u16() {
-        require(Short.BYTES);
+    public int u16() {
+        requireBytes(Short.BYTES);
         return bytes.getShort() & 0xffff;
     }
 
-    int u32() {
-        require(Integer.BYTES);
+    public int u32() {
+        requireBytes(Integer.BYTES);
         return bytes.getInt();
     }
 
-    long u64() {
-        require(Long.BYTES);
+    public long u64() {
+        requireBytes(Long.BYTES);
         return bytes.getLong();
     }
 
-    long varint() {
+    public long varint() {
         long value = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+        for (int shift = 0; ; shift += 7) {
             int b = u8();
+            require(shift < Long.SIZE - 1 || b <= 1, "a number above 64 bits");
             value |= (long) (b & 0x7f) << shift;
             if (b < 0x80) {
+                require(b != 0 || shift == 0, "a number with leading zeros");
                 return value;
             }
         }
-        throw new IllegalArgumentException("unterminated varint before byte " + bytes.position());
     }
 
     /** Reads a varint that must fit a non-negative {@code int}. */
-    int smallVarint() {
+    public int smallVarint() {
         long value = varint();
-        if (value < 0 || value > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("number too large before byte " + bytes.position());
-        }
+        require(value >= 0 && value <= Integer.MAX_VALUE, "a number that is too large");
         return (int) value;
     }
 
-    long zigzag() {
+    public long zigzag() {
         long value = varint();
         return (value >>> 1) ^ -(value & 1);
     }
 
     /** Reads an item count. Each item occupies at least one byte, so the count cannot exceed the remaining bytes. */
-    int count() {
+    public int count() {
         int n = smallVarint();
-        require(n);
+        requireBytes(n);
         return n;
     }
 
-    byte[] raw(int length) {
-        require(length);
+    public byte[] raw(int length) {
+        requireBytes(length);
         byte[] raw = new byte[length];
         bytes.get(raw);
         return raw;
     }
 
-    boolean hasMore() {
+    public boolean hasMore() {
         return bytes.hasRemaining();
     }
 
-    String text() {
+    public String text() {
         return utf8(count());
     }
 
     /** Reads a zero-terminated ID and skips the terminator. */
-    String terminatedId() {
+    public String terminatedId() {
         String id = utf8(idLength());
-        if (u8() != 0) {
-            throw new IllegalArgumentException("unterminated id before byte " + bytes.position());
-        }
+        require(u8() == 0, "an unterminated id");
         return id;
     }
 
     /** Whether the next ID is terminated by a zero byte rather than by the end. */
-    boolean hasTerminatedId() {
+    public boolean hasTerminatedId() {
         return idLength() < bytes.remaining();
     }
 
@@ -111,12 +108,12 @@ final class ByteReader {
     }
 
     /** Reads all remaining bytes as an ID. */
-    String lastId() {
+    public String lastId() {
         return utf8(bytes.remaining());
     }
 
     private String utf8(int length) {
-        require(length);
+        requireBytes(length);
         int start = bytes.position();
         bytes.position(start + length);
         if (isAscii(bytes.array(), start, start + length)) {
@@ -142,15 +139,18 @@ final class ByteReader {
     }
 
     /** Checks that all input was consumed. */
-    void end() {
-        if (bytes.hasRemaining()) {
-            throw new IllegalArgumentException("trailing bytes after byte " + bytes.position());
+    public void end() {
+        require(!bytes.hasRemaining(), "trailing bytes");
+    }
+
+    /** Rejects the input at the current position, unless what was read is valid. */
+    public void require(boolean valid, String problem) {
+        if (!valid) {
+            throw new IllegalArgumentException(problem + " at byte " + bytes.position());
         }
     }
 
-    private void require(int n) {
-        if (bytes.remaining() < n) {
-            throw new IllegalArgumentException("unexpected end of input after byte " + bytes.position());
-        }
+    private void requireBytes(int n) {
+        require(bytes.remaining() >= n, "unexpected end of input");
     }
 }

@@ -1,46 +1,45 @@
-package dev.likewise.node.runtime.store;
+package dev.likewise.crdt;
 
-import dev.likewise.crdt.Ids;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A growable, reusable byte buffer. Not thread-safe. */
-final class ByteWriter {
+/** A growable, reusable byte buffer, for {@link Canonical} encodings and the formats on disk. Not thread-safe. */
+public class ByteWriter {
     private byte[] bytes;
     private int size;
 
     /**
      * @param capacity the initial size in bytes
      */
-    ByteWriter(int capacity) {
+    public ByteWriter(int capacity) {
         bytes = new byte[capacity];
     }
 
     /** Empties the buffer. */
-    ByteWriter clear() {
+    public ByteWriter clear() {
         size = 0;
         return this;
     }
 
-    ByteWriter u8(int value) {
+    public ByteWriter u8(int value) {
         reserve(1);
         bytes[size++] = (byte) value;
         return this;
     }
 
     /** Two bytes, big-endian. */
-    ByteWriter u16(int value) {
+    public ByteWriter u16(int value) {
         return u8(value >>> 8).u8(value);
     }
 
     /** Four bytes, big-endian. */
-    ByteWriter u32(int value) {
+    public ByteWriter u32(int value) {
         return u16(value >>> 16).u16(value);
     }
 
     /** Eight bytes, big-endian. */
-    ByteWriter u64(long value) {
+    public ByteWriter u64(long value) {
         reserve(Long.BYTES);
         ByteBuffer.wrap(bytes).putLong(size, value);
         size += Long.BYTES;
@@ -48,7 +47,7 @@ final class ByteWriter {
     }
 
     /** An unsigned LEB128 number, 1 to 10 bytes. */
-    ByteWriter varint(long value) {
+    public ByteWriter varint(long value) {
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             u8((int) rest | 0x80);
@@ -58,19 +57,19 @@ final class ByteWriter {
     }
 
     /** A signed number as a zigzag varint. */
-    ByteWriter zigzag(long value) {
+    public ByteWriter zigzag(long value) {
         return varint((value << 1) ^ (value >> 63));
     }
 
-    ByteWriter raw(byte[] value) {
+    public ByteWriter raw(byte[] value) {
         return raw(value, 0, value.length);
     }
 
-    ByteWriter raw(ByteWriter other) {
+    public ByteWriter raw(ByteWriter other) {
         return raw(other.bytes, 0, other.size);
     }
 
-    ByteWriter raw(byte[] value, int offset, int length) {
+    public ByteWriter raw(byte[] value, int offset, int length) {
         reserve(length);
         System.arraycopy(value, offset, bytes, size, length);
         size += length;
@@ -78,7 +77,7 @@ final class ByteWriter {
     }
 
     /** Writes a length-prefixed UTF-8 string. */
-    ByteWriter text(String text) {
+    public ByteWriter text(String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         return varint(utf8.length).raw(utf8);
     }
@@ -89,7 +88,7 @@ final class ByteWriter {
      * @throws IllegalArgumentException if the ID violates the rules of {@link Ids}: a control character could be
      *     mistaken for the terminator, and an unpaired surrogate would be encoded as a different ID
      */
-    ByteWriter id(String id) {
+    public ByteWriter id(String id) {
         int length = id.length();
         if (length == 0 || length > Ids.MAX_BYTES) {
             Ids.check("id", id);
@@ -106,23 +105,16 @@ final class ByteWriter {
         return this;
     }
 
-    /** Replaces four bytes, little-endian. */
-    void patchLittleEndian32(int at, int value) {
-        for (int i = 0; i < Integer.BYTES; i++) {
-            bytes[at + i] = (byte) (value >>> (8 * i));
-        }
-    }
-
-    int size() {
+    public int size() {
         return size;
     }
 
     /** Returns the buffer itself, whose first {@link #size} bytes are valid. Growing replaces it. */
-    byte[] array() {
+    public byte[] array() {
         return bytes;
     }
 
-    byte[] toBytes() {
+    public byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
 

@@ -6,6 +6,7 @@ import dev.likewise.cli.client.DataCopy;
 import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
@@ -221,7 +222,7 @@ public final class StatusCommand extends ClientCommand {
     private int all(List<AdminClient> nodes, Output output) {
         Table table = new Table("NODE", "STATE", "COUNTS AS OF", "LINKS", "DRIFT");
         List<Map<String, Object>> json = new ArrayList<>();
-        List<Unreachable> unreachable = new ArrayList<>();
+        List<Failure> failures = new ArrayList<>();
         List<Health> healths = new ArrayList<>();
         Set<String> reached = new HashSet<>();
         Map<String, NodeSnapshot> regions = new LinkedHashMap<>();
@@ -255,14 +256,19 @@ public final class StatusCommand extends ClientCommand {
                         .add(seen.response());
                 healths.add(seen.health().value());
             } catch (Unreachable e) {
-                unreachable.add(e);
+                failures.add(e);
                 table.row(node.url(), "unreachable: " + e.reason(), "?", "?", "?");
                 json.add(Map.of("url", node.url().toString(), "error", e.reason()));
+            } catch (Rejected e) {
+                failures.add(e);
+                table.row(node.url(), "error: status " + e.status(), "?", "?", "?");
+                json.add(Map.of("url", node.url().toString(), "error", e.getMessage()));
             }
         }
-        if (unreachable.size() == nodes.size()) {
-            throw Unreachable.all(unreachable);
+        if (failures.size() == nodes.size()) {
+            throw Unreachable.all(failures);
         }
+        failures.stream().filter(Rejected.class::isInstance).forEach(failure -> output.warning(failure.getMessage()));
         // Different cells may have different identities, but the nodes of one cell must not.
         List<String> objections = cells.values().stream()
                 .flatMap(cell -> DataCopy.objections(
@@ -282,7 +288,7 @@ public final class StatusCommand extends ClientCommand {
                     .forEach(seen -> output.line(Text.printable("region " + region(seen) + " (reported by "
                             + seen.status().node() + ")")));
         }
-        return ok && unreachable.isEmpty() && objections.isEmpty() ? ExitCode.OK : ExitCode.NO;
+        return ok && failures.isEmpty() && objections.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 
     private static void addGateway(Table table, GatewayStatus status) {

@@ -312,6 +312,22 @@ public class StatusCommandTest {
     }
 
     @Test
+    void addressThatRespondsWithAnErrorDoesNotHideTheOtherNodes() {
+        try (FakeNode proxy = new FakeNode("eu").responding(request -> Reply.problem(502, "no backend"))) {
+            CommandRun run = CommandRun.of("status", "--admin", proxy.url(), "--admin", us.url());
+
+            assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+            assertThat(run.out())
+                    .containsPattern(proxy.url() + " +error: status 502")
+                    .containsPattern("us/us-1/0c +ready");
+            assertThat(run.err()).contains("502: no backend", "check its backends");
+            assertThat(CommandRun.of("status", "--admin", proxy.url(), "--admin", proxy.url())
+                            .exitCode())
+                    .isEqualTo(ExitCode.REJECTED);
+        }
+    }
+
+    @Test
     void singleNodeCommandsRejectSeveralAddresses() {
         for (String command : new String[] {"cluster peers", "cluster members"}) {
             CommandRun run = CommandRun.of((command + " --admin http://a:1 --admin http://b:1").split(" "));

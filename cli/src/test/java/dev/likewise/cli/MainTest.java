@@ -2,6 +2,7 @@ package dev.likewise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Shell.ResultWriter;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,12 @@ class MainTest {
         };
     }
 
+    private static OutputStream closedPipe() throws IOException {
+        Pipe pipe = Pipe.open();
+        pipe.source().close();
+        return Channels.newOutputStream(pipe.sink());
+    }
+
     @Test
     void resultsAreWritten() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -57,9 +66,19 @@ class MainTest {
     }
 
     @Test
-    void brokenPipeIsNotAnError() {
-        assertThat(run(failing("Broken pipe"), "--version")).isEqualTo(ExitCode.OK);
+    void brokenPipeIsNotAnError() throws IOException {
+        assertThat(run(closedPipe(), "--version")).isEqualTo(ExitCode.OK);
         assertThat(err).hasToString("");
+    }
+
+    @Test
+    void exportIntoAClosedPipeDoesNotReportSuccess() throws IOException {
+        Reply page =
+                new Reply(200, "application/x-ndjson", "", Map.of("Likewise-Cursor", "c", "Likewise-More", "false"));
+        try (FakeNode node = new FakeNode("us").responding(request -> page)) {
+            assertThat(run(closedPipe(), "export", "--url", node.url())).isEqualTo(ExitCode.NO);
+        }
+        assertThat(err.toString()).contains("the export is incomplete").doesNotContain("exported");
     }
 
     /** Java decodes unsupported characters like this, so different ids would become equal. */

@@ -307,6 +307,10 @@ public final class ExportCommand extends ClientCommand {
     private int report(Record json, String summary, Output output) {
         if (isToFile()) {
             output.result(json, summary);
+        } else if (shell.out().checkError()) {
+            throw new Failure(
+                    ExitCode.NO,
+                    "the export is incomplete, because standard output did not accept all of it: specify a FILE");
         } else {
             output.note(summary);
         }

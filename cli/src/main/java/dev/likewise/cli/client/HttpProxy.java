@@ -4,6 +4,8 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.common.ConnectionFailure;
 import dev.likewise.common.HostPort;
 import dev.likewise.common.HttpUrl;
+import java.net.Authenticator;
+import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.stream.Stream;
  */
 public record HttpProxy(String host, int port, Optional<String> credentials) {
     private static final String EXPECTED = "http://[USER:PASSWORD@]HOST:PORT";
+    private static final String DISABLED_FOR_TUNNELS = "jdk.http.auth.tunneling.disabledSchemes";
 
     /**
      * Returns the proxy for a server, or empty for a direct connection.
@@ -56,6 +59,28 @@ public record HttpProxy(String host, int port, Optional<String> credentials) {
         return environment
                 .getOrDefault(name, environment.getOrDefault(name.toUpperCase(Locale.ROOT), ""))
                 .trim();
+    }
+
+    /**
+     * Lets this JVM send the credentials to the proxy, including for a tunnel, where the JDK forbids Basic authentication
+     * by default. Call it before the first use of an HTTP client's classes, which read that setting only once.
+     */
+    public void enableAuthentication() {
+        if (credentials.isEmpty()) {
+            return;
+        }
+        System.getProperties().putIfAbsent(DISABLED_FOR_TUNNELS, "");
+        String[] parts = credentials.get().split(":", 2);
+        char[] password = (parts.length == 2 ? parts[1] : "").toCharArray();
+        Authenticator.setDefault(new Authenticator() {
+            @Override
+            protected PasswordAuthentication getPasswordAuthentication() {
+                boolean isThisProxy = getRequestorType() == RequestorType.PROXY
+                        && host.equalsIgnoreCase(getRequestingHost())
+                        && port == getRequestingPort();
+                return isThisProxy ? new PasswordAuthentication(parts[0], password) : null;
+            }
+        });
     }
 
     /** Explains a failed connection to a server. With a proxy, only the proxy is resolved and dialed from here. */

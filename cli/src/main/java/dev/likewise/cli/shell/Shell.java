@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,9 +178,6 @@ public record Shell(
 
     /** Writes results in UTF-8, and remembers the error that a {@link PrintWriter} hides. Not thread-safe. */
     public static final class ResultWriter extends PrintWriter {
-        /** The reader, such as {@code head}, has exited, which is not an error. */
-        private static final String BROKEN_PIPE = "Broken pipe";
-
         private final Sink sink;
 
         public ResultWriter(OutputStream out) {
@@ -190,12 +189,29 @@ public record Shell(
             this.sink = sink;
         }
 
-        /** Flushes, and returns the reason if any output could not be written. */
+        /**
+         * Flushes, and returns the reason if any output could not be written. It is not an error if the reader, such as
+         * {@code head}, has exited.
+         */
         public Optional<String> writeError() {
             flush();
             return Optional.ofNullable(sink.failure)
                     .map(failure -> String.valueOf(failure.getMessage()))
-                    .filter(why -> !why.equals(BROKEN_PIPE));
+                    .filter(why -> !isBrokenPipe(why));
+        }
+
+        /** Java reports only the C library's message, which is translated, so this provokes the error to compare it. */
+        private static boolean isBrokenPipe(String message) {
+            try {
+                Pipe pipe = Pipe.open();
+                pipe.source().close();
+                try (Pipe.SinkChannel closed = pipe.sink()) {
+                    closed.write(ByteBuffer.allocate(1));
+                }
+                return false;
+            } catch (IOException e) {
+                return message.equals(e.getMessage());
+            }
         }
 
         private static final class Sink extends FilterOutputStream {

@@ -62,6 +62,8 @@ final class Bucket implements ArchiveStorage {
         this.bucket = bucket;
         this.prefix = prefix;
         this.server = server;
+        // The SDK's own option only adds a header to each request, and a tunnel is opened before that is sent.
+        server.proxy().ifPresent(HttpProxy::enableAuthentication);
         ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
         server.proxy().ifPresent(chosen -> proxy.endpoint(URI.create("http://" + chosen)));
         S3ClientBuilder builder = S3Client.builder()

@@ -112,9 +112,6 @@ public final class NotifyCommand extends ConsumerCommand {
         NotificationRules.Policy policy = policy();
         Supplier<OptOuts> off = switchedOff(meters);
         Clock clock = Clock.systemUTC();
-        if (!webhook.isGiven()) {
-            throw Failure.usage("--webhook: missing (expected: the URL that receives the notifications)");
-        }
         try (Channel channel = webhook.open(trust(), shell.environment(), clock, Channel.INITIAL_BACKOFF)) {
             Outbox outbox = new Outbox(channel, outboxMax, clock, meters);
             try (Notifier notifier = new Notifier(data, policy, off, outbox, feedStatus(follower), clock, meters)) {

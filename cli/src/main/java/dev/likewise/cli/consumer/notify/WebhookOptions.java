@@ -8,14 +8,11 @@ import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.common.HttpUrl;
 import java.net.URI;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -24,43 +21,26 @@ import picocli.CommandLine.Option;
 /** The options of {@code notify} for a webhook. Any of their values may be a secret, so no error message repeats one. */
 final class WebhookOptions {
     private static final Pattern RESERVED = Pattern.compile("(?i)content-type|webhook-(id|timestamp|signature)");
-    /** By default the JDK sends no Basic credentials to a proxy for a tunnel. */
-    private static final String DISABLED_FOR_TUNNELS = "jdk.http.auth.tunneling.disabledSchemes";
 
     @Option(
             names = "--webhook",
+            required = true,
             paramLabel = "URL",
             description = "Post each message to this URL. HTTPS_PROXY, HTTP_PROXY and NO_PROXY apply.")
     String url;
 
     @Option(
             names = "--secret-file",
+            required = true,
             paramLabel = "FILE",
             description = "The webhook's secret: whsec_ and base64. With several lines, each secret signs.")
     Path secretFile;
 
     @Option(
-            names = "--webhook-header",
-            paramLabel = "HEADER",
-            description = "An extra request header, as 'Name: value'; repeatable. Other users of this machine can"
-                    + " read it, so put secrets into --webhook-headers-file.")
-    List<String> headers = new ArrayList<>();
-
-    @Option(
             names = "--webhook-headers-file",
             paramLabel = "FILE",
-            description = "A file with extra request headers, one 'Name: value' on each line.")
+            description = "A file with extra request headers, such as Authorization, one 'Name: value' on each line.")
     Path headersFile;
-
-    @Option(
-            names = "--webhook-basic-auth-file",
-            paramLabel = "FILE",
-            description = "A file with USER:PASSWORD for HTTP basic authentication.")
-    Path basicAuthFile;
-
-    boolean isGiven() {
-        return url != null || secretFile != null;
-    }
 
     /**
      * Reads the files, and starts a webhook that the caller must close.
@@ -68,36 +48,22 @@ final class WebhookOptions {
      * @throws Failure if an option or a file is unusable
      */
     Webhook open(Trust trust, Map<String, String> environment, InstantSource clock, Duration firstPause) {
-        if (url == null || secretFile == null) {
-            throw Failure.usage("--webhook and --secret-file must be used together");
+        URI receiver = parseUrl();
+        if (receiver.getUserInfo() != null) {
+            throw Failure.usage("--webhook: contains credentials, which other users of this machine can read: put an"
+                    + " Authorization header into --webhook-headers-file");
         }
-        URI given = parseUrl();
-        Optional<HttpProxy> proxy = HttpProxy.forServer(given, environment);
-        Optional<String> proxyCredentials = proxy.flatMap(HttpProxy::credentials);
-        if (proxyCredentials.isPresent() && System.getProperty(DISABLED_FOR_TUNNELS) == null) {
-            // Before the first use of any class of the HTTP client, which reads the property only then.
-            System.setProperty(DISABLED_FOR_TUNNELS, "");
-        }
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(given.toString().replaceFirst("://[^/?#]*@", "://")));
-        headers.forEach(header -> add(request, "--webhook-header", header));
+        Optional<HttpProxy> proxy = HttpProxy.forServer(receiver, environment);
+        proxy.ifPresent(HttpProxy::enableAuthentication);
+        HttpRequest.Builder request = HttpRequest.newBuilder(receiver);
         if (headersFile != null) {
-            ClientCommand.readValues("--webhook-headers-file", headersFile)
-                    .forEach(header -> add(request, "--webhook-headers-file", header));
+            ClientCommand.readValues("--webhook-headers-file", headersFile).forEach(header -> add(request, header));
         }
-        Optional.ofNullable(given.getUserInfo()).ifPresent(user -> request.header("Authorization", basic(user)));
-        if (basicAuthFile != null) {
-            request.header("Authorization", basic(basicAuth()));
-        }
-        HttpHeaders added = request.build().headers();
-        if (added.allValues("Authorization").size() > 1) {
-            throw Failure.usage("the webhook has several credentials: specify them once, in the URL, in"
-                    + " --webhook-basic-auth-file or as an Authorization header");
-        }
-        if (added.firstValue("User-Agent").isEmpty()) {
+        if (request.build().headers().firstValue("User-Agent").isEmpty()) {
             request.header("User-Agent", "likewise");
         }
-        proxyCredentials.ifPresent(credentials -> request.setHeader("Proxy-Authorization", basic(credentials)));
+        proxy.flatMap(HttpProxy::credentials)
+                .ifPresent(credentials -> request.setHeader("Proxy-Authorization", basic(credentials)));
         return new Webhook(
                 new Webhook.Endpoint(request, trust.withPublicAuthorities(), proxy),
                 Webhook.secrets(secretFile),
@@ -113,7 +79,7 @@ final class WebhookOptions {
         }
     }
 
-    private static void add(HttpRequest.Builder request, String option, String header) {
+    private static void add(HttpRequest.Builder request, String header) {
         String[] parts = header.split(":", 2);
         try {
             if (parts.length == 2 && !RESERVED.matcher(parts[0].strip()).matches()) {
@@ -123,17 +89,8 @@ final class WebhookOptions {
         } catch (IllegalArgumentException e) {
             // Its message has the header's value.
         }
-        throw Failure.usage(option + ": invalid header (expected: 'Name: value' in ASCII, and not a header"
+        throw Failure.usage("--webhook-headers-file: invalid header (expected: 'Name: value' in ASCII, and not a header"
                 + " that the command sets itself, such as Host, Content-Type or webhook-id)");
-    }
-
-    private String basicAuth() {
-        List<String> lines = ClientCommand.readValues("--webhook-basic-auth-file", basicAuthFile);
-        if (lines.size() != 1 || !lines.get(0).contains(":")) {
-            throw Failure.usage("--webhook-basic-auth-file: " + basicAuthFile
-                    + " does not hold credentials (expected: one line, USER:PASSWORD)");
-        }
-        return lines.get(0);
     }
 
     private static String basic(String credentials) {

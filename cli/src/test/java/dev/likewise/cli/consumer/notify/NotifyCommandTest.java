@@ -174,14 +174,14 @@ class NotifyCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--hold 1s|--webhook: missing (expected: the URL that receives the notifications)",
-                "--webhook http://127.0.0.1:9|--webhook and --secret-file must be used together",
+                "--hold 1s|Missing required options: '--webhook=URL', '--secret-file=FILE'",
+                "--webhook http://127.0.0.1:9|Missing required option: '--secret-file=FILE'",
                 "--webhook ftp://127.0.0.1 --secret-file none|--webhook: invalid",
                 "--webhook http://127.0.0.1:9 --secret-file none|--secret-file: cannot read none (no such file)",
-                "--off-file none|--off-file: cannot use none (no such file)",
-                "--limit 1|--limit: 1 (expected: 2 to 1000)",
-                "--hold 2h|--hold: 2h (expected: at most 1h)",
-                "--first-milestone 0|--first-milestone: 0 (expected: at least 2)"
+                "--webhook http://a --secret-file s --off-file none|--off-file: cannot use none (no such file)",
+                "--webhook http://a --secret-file s --limit 1|--limit: 1 (expected: 2 to 1000)",
+                "--webhook http://a --secret-file s --hold 2h|--hold: 2h (expected: at most 1h)",
+                "--webhook http://a --secret-file s --first-milestone 0|--first-milestone: 0 (expected: at least 2)"
             })
     void usageErrorFailsBeforeCreatingTheDirectory(String options, String sentence) {
         CommandRun run = CommandRun.of(("notify --data " + dir.resolve("data") + " " + options).split(" "));

@@ -73,39 +73,40 @@ class WebhookOptionsTest {
     }
 
     @Test
-    void credentialsAndHeadersComeFromFiles() throws IOException {
+    void credentialsAndHeadersComeFromAFile() throws IOException {
         assertThat(attempt(
                         server.url(),
-                        "--webhook-basic-auth-file",
-                        file("ann:s3cret\n"),
                         "--webhook-headers-file",
-                        file("X-Api-Key: a:b\r\n\r\nUser-Agent: ours\r\n"),
-                        "--webhook-header",
-                        "X-Team: blue"))
+                        file("Authorization: " + BASIC + "\nX-Api-Key: a:b\r\n\r\nUser-Agent: ours\r\n")))
                 .isEmpty();
 
         assertThat(server.onlyRequest().headers())
                 .containsEntry("Authorization", List.of(BASIC))
                 .containsEntry("X-api-key", List.of("a:b"))
-                .containsEntry("User-agent", List.of("ours"))
-                .containsEntry("X-team", List.of("blue"));
+                .containsEntry("User-agent", List.of("ours"));
     }
 
     @Test
-    void credentialsInTheUrlBecomeBasicAuthentication() throws IOException {
-        assertThat(attempt(server.url().replace("//", "//ann:s3cre%74@") + "/hook?to=a@b"))
-                .isEmpty();
+    void credentialsInTheUrlAreRejectedAndNotShown() {
+        assertThatThrownBy(() -> attempt(server.url().replace("//", "//ann:s3cret@")))
+                .isInstanceOf(Failure.class)
+                .hasMessageContaining("--webhook-headers-file")
+                .hasMessageNotContaining("s3cret");
+    }
 
-        assertThat(server.onlyRequest().header("Authorization")).isEqualTo(BASIC);
+    @Test
+    void anAtSignInTheQueryIsNotACredential() throws IOException {
+        assertThat(attempt(server.url() + "/hook?to=a@b")).isEmpty();
+
         assertThat(server.onlyRequest().query()).isEqualTo("to=a@b");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"s3cret", "Host: s3cret", "Webhook-Id: s3cret", "X-Key: s3cret\u0001", "Authorization: s3cret"})
+    @ValueSource(strings = {"s3cret", "Host: s3cret", "Webhook-Id: s3cret", "X-Key: s3cret\u0001"})
     void anUnusableHeaderIsRejectedAndNotShown(String header) {
-        assertThatThrownBy(() -> attempt("http://ann:s3cret@127.0.0.1:1", "--webhook-header", header))
+        assertThatThrownBy(() -> attempt("http://127.0.0.1:1", "--webhook-headers-file", file(header)))
                 .isInstanceOf(Failure.class)
+                .hasMessageContaining("invalid header")
                 .hasMessageNotContaining("s3cret");
     }
 

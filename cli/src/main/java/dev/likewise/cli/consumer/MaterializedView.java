@@ -12,6 +12,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.notifications.NotificationStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -134,12 +135,9 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         this.clock = clock;
     }
 
-    /** Opens a view, creating an empty one if necessary. The caller must close it. */
-    public static MaterializedView open(Path directory, Listener listener) {
-        return open(directory, listener, Clock.systemUTC());
-    }
-
     /**
+     * Opens a view, creating an empty one if necessary. The caller must close it.
+     *
      * @param clock determines which unlikes have expired
      */
     public static MaterializedView open(Path directory, Listener listener, Clock clock) {
@@ -312,7 +310,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     public record Entry(byte[] key, byte[] value) {}
 
     /** A set of writes that become durable atomically. Reads through the batch see them immediately. */
-    public final class Batch implements AutoCloseable {
+    public final class Batch implements NotificationStore, AutoCloseable {
         private final WriteBatchWithIndex writes = new WriteBatchWithIndex(true);
 
         /** {@link #expiredUpTo} after this batch. */
@@ -331,26 +329,38 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         }
 
         /** The count of a post; 0 if it has no likes. */
+        @Override
         public long count(String post) {
             return number(read(join(COUNTS, Ids.utf8(post))));
         }
 
         /** Returns whether a setting, such as a block, is present. */
+        @Override
         public boolean isSet(RegisterKey setting) {
             return row(setting).filter(row -> row.change().present()).isPresent();
         }
 
         /** A row of the listener; {@code null} if there is none. */
+        @Override
         public byte[] get(byte[] key) {
             return read(join(OWN, key));
         }
 
+        @Override
         public void put(byte[] key, byte[] value) {
             write(join(OWN, key), value);
         }
 
+        @Override
         public void delete(byte[] key) {
             erase(join(OWN, key));
+        }
+
+        @Override
+        public List<byte[]> keys(byte[] from, int limit) {
+            return scan(new byte[] {from[0]}, from, limit).stream()
+                    .map(Entry::key)
+                    .toList();
         }
 
         /** The first rows of the listener whose keys begin with a prefix, in the order of their unsigned bytes. */

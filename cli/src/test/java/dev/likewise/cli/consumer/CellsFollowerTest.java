@@ -22,6 +22,7 @@ import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -180,8 +181,8 @@ class CellsFollowerTest {
         running = CompletableFuture.runAsync(
                 () -> {
                     try (client;
-                            MaterializedView view =
-                                    MaterializedView.open(dir.resolve("view"), (moved, batch) -> moves.addAll(moved))) {
+                            MaterializedView view = MaterializedView.open(
+                                    dir.resolve("view"), (moved, batch) -> moves.addAll(moved), Clock.systemUTC())) {
                         follower.run(view);
                     }
                 },

@@ -27,6 +27,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -253,7 +254,8 @@ class FollowerTest {
 
     private void awaitGone(Node node) {
         try (NodeClient client = client(node);
-                MaterializedView view = MaterializedView.open(dir.resolve("view"), (moved, batch) -> {})) {
+                MaterializedView view =
+                        MaterializedView.open(dir.resolve("view"), (moved, batch) -> {}, Clock.systemUTC())) {
             String cursor = view.cursor().orElseThrow();
             await().untilAsserted(() -> assertThatThrownBy(
                             () -> client.feed(ChangeFeed.Content.LIKES).changes(cursor))
@@ -294,7 +296,8 @@ class FollowerTest {
         awaitSum(20);
         stopFollowing();
         if (wasKilledDuringExport) {
-            try (MaterializedView view = MaterializedView.open(dir.resolve("view"), (moved, batch) -> {})) {
+            try (MaterializedView view =
+                    MaterializedView.open(dir.resolve("view"), (moved, batch) -> {}, Clock.systemUTC())) {
                 view.exportBegins();
             }
         }
@@ -323,7 +326,8 @@ class FollowerTest {
         Path settings = Files.writeString(dir.resolve("settings"), "auth=jwt\njwt-secret-file=" + secret);
         Node us = cluster.start(cluster.config("us").with("bootstrap", "true").with("config", settings.toString()));
         try (NodeClient client = client(us);
-                MaterializedView view = MaterializedView.open(dir.resolve("view"), (moved, batch) -> {})) {
+                MaterializedView view =
+                        MaterializedView.open(dir.resolve("view"), (moved, batch) -> {}, Clock.systemUTC())) {
             Follower anonymous = new Follower(List.of(client), Time.SYSTEM, meters);
 
             assertThatThrownBy(() -> anonymous.run(view))
@@ -361,8 +365,8 @@ class FollowerTest {
         follower = started;
         running = CompletableFuture.runAsync(
                 () -> {
-                    try (MaterializedView view =
-                            MaterializedView.open(dir.resolve("view"), (moved, batch) -> moves.addAll(moved))) {
+                    try (MaterializedView view = MaterializedView.open(
+                            dir.resolve("view"), (moved, batch) -> moves.addAll(moved), Clock.systemUTC())) {
                         started.run(view);
                     } finally {
                         clients.forEach(NodeClient::close);

@@ -167,10 +167,13 @@ class MaterializedViewTest {
 
     @Test
     void failingListenerLeavesTheViewUnchanged() {
-        try (MaterializedView view = MaterializedView.open(dir, (moved, batch) -> {
-            batch.put(new byte[] {1}, new byte[] {2});
-            throw new IllegalStateException();
-        })) {
+        try (MaterializedView view = MaterializedView.open(
+                dir,
+                (moved, batch) -> {
+                    batch.put(new byte[] {1}, new byte[] {2});
+                    throw new IllegalStateException();
+                },
+                Clock.systemUTC())) {
             assertThatThrownBy(() -> view.changes(List.of(change("p", "ann", 1, 1)), "c"))
                     .isInstanceOf(IllegalStateException.class);
 

@@ -5,11 +5,9 @@ import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.MaterializedView;
 import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.crdt.RegisterChange;
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.notifications.Notification;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.notifications.NotificationRules.Outcome;
-import dev.likewise.notifications.NotificationStore;
 import dev.likewise.notifications.OptOuts;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -155,7 +153,7 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         NotificationRules rules = new NotificationRules(
                 policy,
                 off.get(),
-                new ViewStore(batch),
+                batch,
                 timersFromMillis,
                 now,
                 notification -> {
@@ -199,39 +197,5 @@ final class Notifier implements FeedConsumer, AutoCloseable {
 
     private boolean hasRoom() {
         return !outbox.isFull();
-    }
-
-    private record ViewStore(MaterializedView.Batch batch) implements NotificationStore {
-        @Override
-        public byte[] get(byte[] key) {
-            return batch.get(key);
-        }
-
-        @Override
-        public void put(byte[] key, byte[] value) {
-            batch.put(key, value);
-        }
-
-        @Override
-        public void delete(byte[] key) {
-            batch.delete(key);
-        }
-
-        @Override
-        public List<byte[]> keys(byte[] from, int limit) {
-            return batch.scan(new byte[] {from[0]}, from, limit).stream()
-                    .map(MaterializedView.Entry::key)
-                    .toList();
-        }
-
-        @Override
-        public long count(String post) {
-            return batch.count(post);
-        }
-
-        @Override
-        public boolean isSet(RegisterKey setting) {
-            return batch.isSet(setting);
-        }
     }
 }

@@ -19,6 +19,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -532,7 +533,8 @@ class NotifierTest {
         stage.close();
 
         List<Character> tables = new ArrayList<>();
-        try (MaterializedView view = MaterializedView.open(dir.resolve("usual"), (moves, batch) -> {});
+        try (MaterializedView view =
+                        MaterializedView.open(dir.resolve("usual"), (moves, batch) -> {}, Clock.systemUTC());
                 MaterializedView.Batch batch = view.batch()) {
             batch.scan(new byte[0], 100).forEach(row -> tables.add((char) row.key()[0]));
         }

@@ -91,14 +91,9 @@ public final class ChangeFeed {
 
     /** Returns the user range of each cell, for {@link #users}. A cluster without cells has one. */
     public List<String> ranges() {
-        return sender.join(rangesAsync());
-    }
-
-    /** The asynchronous form of {@link #ranges}. */
-    public CompletableFuture<List<String>> rangesAsync() {
-        return sender.send(
+        return sender.join(sender.send(
                 Request.read("GET", "/v1/changes/ranges").query("of", parameters.get("of")),
-                json -> Json.map(json.required("ranges"), JsonNode::asText));
+                json -> Json.map(json.required("ranges"), JsonNode::asText)));
     }
 
     /** Returns the feed of one of the {@link #ranges}, which remains valid at gateways after its cell has split. */

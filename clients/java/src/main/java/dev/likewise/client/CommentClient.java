@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The comments of one post, as one user. A text is 1 to 10,000 bytes of UTF-8. */
@@ -30,25 +29,15 @@ public final class CommentClient {
      * be less than a minute ahead of the cluster's.
      */
     public Comment add(String text) {
-        return await(addAsync(text));
-    }
-
-    /** The asynchronous form of {@link #add}. */
-    public CompletableFuture<Comment> addAsync(String text) {
         return create(Map.of("text", text));
     }
 
     /** Like {@link #add}, as a reply to the comment with the id {@code parent}. */
     public Comment reply(String parent, String text) {
-        return await(replyAsync(parent, text));
-    }
-
-    /** The asynchronous form of {@link #reply}. */
-    public CompletableFuture<Comment> replyAsync(String parent, String text) {
         return create(Map.of("text", text, "parent", parent));
     }
 
-    private CompletableFuture<Comment> create(Map<String, String> fields) {
+    private Comment create(Map<String, String> fields) {
         Map<String, String> body = new HashMap<>(fields);
         body.put("id", newId());
         return comment(Request.write("POST", ALL, post).json(body));
@@ -63,58 +52,33 @@ public final class CommentClient {
 
     /** Returns a comment. The call is rejected with {@code not-found} if the user may not see it. */
     public Comment get(String id) {
-        return await(getAsync(id));
-    }
-
-    /** The asynchronous form of {@link #get}. */
-    public CompletableFuture<Comment> getAsync(String id) {
         return comment(Request.read("GET", ONE, post, id));
     }
 
     /** Replaces the text of the user's own comment, which is possible for the cluster's {@code comment-edit-time}. */
     public Comment edit(String id, String text) {
-        return await(editAsync(id, text));
-    }
-
-    /** The asynchronous form of {@link #edit}. */
-    public CompletableFuture<Comment> editAsync(String id, String text) {
         return comment(Request.write("PATCH", ONE, post, id).json(Map.of("text", text)));
     }
 
-    private CompletableFuture<Comment> comment(Request request) {
-        return transport.send(request.as(user), json -> Json.read(json, Comment.class));
+    private Comment comment(Request request) {
+        return await(transport.send(request.as(user), json -> Json.read(json, Comment.class)));
     }
 
     /** Deletes a comment permanently. Allowed for its author, the post's author and moderators. */
     public void delete(String id) {
-        await(deleteAsync(id));
-    }
-
-    /** The asynchronous form of {@link #delete}. */
-    public CompletableFuture<Void> deleteAsync(String id) {
-        return transport.send(Request.write("DELETE", ONE, post, id).as(user));
+        await(transport.send(Request.write("DELETE", ONE, post, id).as(user)));
     }
 
     /** Likes or unlikes a comment. */
     public TapResult setLiked(String id, boolean liked) {
-        return await(setLikedAsync(id, liked));
-    }
-
-    /** The asynchronous form of {@link #setLiked}. */
-    public CompletableFuture<TapResult> setLikedAsync(String id, boolean liked) {
         Request request = Request.write(liked ? "PUT" : "DELETE", ONE + "/like", post, id);
-        return transport.send(request.as(user).asNewTap(), TapResult::of);
+        return await(transport.send(request.as(user).asNewTap(), TapResult::of));
     }
 
     /** Pins or unpins a top-level comment. The post's author can pin up to three. */
     public void setPinned(String id, boolean pinned) {
-        await(setPinnedAsync(id, pinned));
-    }
-
-    /** The asynchronous form of {@link #setPinned}. */
-    public CompletableFuture<Void> setPinnedAsync(String id, boolean pinned) {
-        return transport.send(
-                Request.write(pinned ? "PUT" : "DELETE", ONE + "/pin", post, id).as(user));
+        await(transport.send(
+                Request.write(pinned ? "PUT" : "DELETE", ONE + "/pin", post, id).as(user)));
     }
 
     /**
@@ -123,13 +87,8 @@ public final class CommentClient {
      * @param reason up to 200 bytes of UTF-8; may be empty
      */
     public void report(String id, String reason) {
-        await(reportAsync(id, reason));
-    }
-
-    /** The asynchronous form of {@link #report}. */
-    public CompletableFuture<Void> reportAsync(String id, String reason) {
         Request request = Request.write("POST", ONE + "/reports", post, id).as(user);
-        return transport.send(request.json(reason.isEmpty() ? Map.of() : Map.of("reason", reason)));
+        await(transport.send(request.json(reason.isEmpty() ? Map.of() : Map.of("reason", reason))));
     }
 
     /** Lists the top-level comments that the user may see. A page has up to 50. */

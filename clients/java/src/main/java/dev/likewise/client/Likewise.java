@@ -100,14 +100,8 @@ public final class Likewise implements AutoCloseable {
      * @param hideCount whether only the author sees the post's counts
      */
     public void setAuthor(String post, String author, boolean hideCount) {
-        await(setAuthorAsync(post, author, hideCount));
-    }
-
-    /** The asynchronous form of {@link #setAuthor}. */
-    public CompletableFuture<Void> setAuthorAsync(String post, String author, boolean hideCount) {
         Map<String, Object> settings = Map.of("author", author, "hide_count", hideCount);
-        return transport.send(
-                Request.write("PUT", "/v1/posts/{}/settings", post).json(settings));
+        await(transport.send(Request.write("PUT", "/v1/posts/{}/settings", post).json(settings)));
     }
 
     /** Returns a reader of the cluster's changes. It is cheap, and sends no request yet. */

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -54,19 +53,14 @@ public final class Listing<T> {
      * @param size the maximum number of items: 1 to 1,000, unless the list states another limit
      */
     public Page<T> page(Optional<String> cursor, int size) {
-        return sender.join(pageAsync(cursor, size));
-    }
-
-    /** The asynchronous form of {@link #page}. */
-    public CompletableFuture<Page<T>> pageAsync(Optional<String> cursor, int size) {
         Request page = request.get().query("limit", Integer.toString(size));
         cursor.ifPresent(position -> page.query("cursor", position));
-        return sender.send(
+        return sender.join(sender.send(
                 page,
                 json -> new Page<>(
                         items.apply(json),
                         Optional.ofNullable(json.required("next_cursor").textValue()),
-                        json.path("hidden").asBoolean()));
+                        json.path("hidden").asBoolean())));
     }
 
     /** Returns all items. It blocks to read the first page now, and each further page when the stream reaches it. */

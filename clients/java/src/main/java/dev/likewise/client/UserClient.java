@@ -118,24 +118,14 @@ public final class UserClient {
      * removes them from this user's followers.
      */
     public void setBlocked(String other, boolean blocked) {
-        await(setBlockedAsync(other, blocked));
-    }
-
-    /** The asynchronous form of {@link #setBlocked}. */
-    public CompletableFuture<Void> setBlockedAsync(String other, boolean blocked) {
-        return transport.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{}", other)
-                .as(user));
+        await(transport.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{}", other)
+                .as(user)));
     }
 
     /** Removes one of this user's followers, who can follow again unless they are blocked. */
     public void removeFollower(String other) {
-        await(removeFollowerAsync(other));
-    }
-
-    /** The asynchronous form of {@link #removeFollower}. */
-    public CompletableFuture<Void> removeFollowerAsync(String other) {
-        return transport.send(
-                Request.write("DELETE", "/v1/me/followers/{}", other).as(user));
+        await(transport.send(
+                Request.write("DELETE", "/v1/me/followers/{}", other).as(user)));
     }
 
     /** Lists the users whom this user has blocked, by id. */

@@ -5,7 +5,8 @@
  * 128 bytes of UTF-8 without control characters.
  *
  * <p>A method that calls the cluster blocks, and throws a {@link dev.likewise.client.LikewiseException} if the call
- * fails. A counterpart with the suffix {@code Async} returns immediately, and its future fails with the same
- * exception. Canceling that future ends the retries, but does not undo a write.
+ * fails. Likes, lookups, batches, relations and the change feed also have methods with the suffix {@code Async}, which
+ * return immediately, and whose futures fail with the same exception. Canceling such a future ends the retries, but
+ * does not undo a write.
  */
 package dev.likewise.client;

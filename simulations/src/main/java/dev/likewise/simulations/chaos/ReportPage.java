@@ -3,27 +3,21 @@ package dev.likewise.simulations.chaos;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.simulations.chaos.check.HistoryEvent;
-import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Tap;
 import dev.likewise.simulations.chaos.check.IndexedHistory;
 import dev.likewise.simulations.chaos.check.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The HTML report of a run: the verdict, a chart of each node's count under the faults, and then the details. Fills the
@@ -42,14 +36,12 @@ final class ReportPage {
     private final IndexedHistory history;
     private final List<Verdict> verdicts;
     private final List<Verdict> violated;
-    private final List<Tap> taps;
     private final ChartData charts;
 
     ReportPage(IndexedHistory history, List<Verdict> verdicts) {
         this.history = history;
         this.verdicts = verdicts;
         this.violated = verdicts.stream().filter(verdict -> !verdict.passed()).toList();
-        this.taps = history.all(Tap.class);
         this.charts = ChartData.of(history);
     }
 
@@ -63,7 +55,7 @@ final class ReportPage {
         parts.put("command", escape(run.command()));
         parts.put("began", escape(run.began().replaceFirst("T([0-9:]+).*Z", " $1 UTC")));
         parts.put("checks", checks());
-        parts.put("tables", faults() + tapsByNode() + commentRequests() + finalState());
+        parts.put("faults", faults());
         // Without a literal "<", no string in the data can end the script element.
         parts.put("data", new ObjectMapper().writeValueAsString(charts).replace("<", "\\u003c"));
         parts.put(
@@ -95,7 +87,7 @@ final class ReportPage {
                 "%s in %s received %s under %s in %.0f seconds. The checker tested %d of %d guarantees on %s and found %s.",
                 Text.count(history.nodes().size(), "node"),
                 Text.count(regions, "region"),
-                Text.count(taps.size(), "tap"),
+                Text.count(history.all(Tap.class).size(), "tap"),
                 Text.count(charts.faults().size(), "fault"),
                 charts.end(),
                 verdicts.stream().filter(Verdict::tested).count(),
@@ -141,116 +133,29 @@ final class ReportPage {
             String result = verdict.passed() ? verdict.tested() ? "held" : "untested" : "violated";
             String skipped = verdict.skipped().isEmpty() ? "" : "<p>Note: " + escape(verdict.skipped()) + "</p>";
             rows.append("<tr><td><span class=\"badge " + result + "\">" + result + "</span><td>"
-                    + escape(verdict.invariant()) + skipped + cell(verdict.observations()) + "\n");
+                    + escape(verdict.invariant()) + skipped + number(Text.grouped(verdict.observations())) + "\n");
         }
         return rows.toString();
     }
 
+    /** Returns the table of faults, or nothing if there were none. It is focusable so that the keyboard can scroll it. */
     private String faults() {
-        List<List<?>> rows = new ArrayList<>();
-        for (ChartData.Band fault : charts.faults()) {
-            rows.add(List.of((rows.size() + 1) + ".\u00a0" + fault.name(), fault.detail(), fault.begin(), fault.end()));
-        }
-        return table("Faults", List.of("Fault", "Affected", "From", "Until"), rows);
-    }
-
-    private String tapsByNode() {
-        List<List<?>> rows = new ArrayList<>();
-        for (String node : history.nodes()) {
-            List<Tap> own = taps.stream().filter(tap -> tap.node().equals(node)).toList();
-            rows.add(List.of(
-                    node,
-                    count(own, tap -> true),
-                    count(own, Tap::onTwoDisks),
-                    count(own, tap -> tap.outcome() == OperationResult.OK && !tap.onTwoDisks()),
-                    count(own, tap -> tap.outcome() == OperationResult.OK && !tap.stampedBy(node)),
-                    count(own, tap -> tap.outcome() == OperationResult.FAIL),
-                    count(own, tap -> tap.outcome() == OperationResult.UNKNOWN)));
-        }
-        return table(
-                "Taps at each node",
-                List.of("Node", "Requests", "On two disks", "On one disk", "Forwarded", "Rejected", "Unknown"),
-                rows);
-    }
-
-    private String commentRequests() {
-        List<List<?>> rows = new ArrayList<>();
-        history.all(HistoryEvent.Write.class).stream()
-                .collect(Collectors.groupingBy(HistoryEvent.Write::action, TreeMap::new, Collectors.toList()))
-                .forEach((action, writes) -> rows.add(List.of(
-                        action.name().toLowerCase(Locale.ROOT),
-                        count(writes, write -> write.outcome() == OperationResult.OK),
-                        count(writes, write -> write.outcome() == OperationResult.FAIL),
-                        count(writes, write -> write.outcome() == OperationResult.UNKNOWN))));
-        return table("Comment requests", List.of("Request", "Acknowledged", "Rejected", "Unknown"), rows);
-    }
-
-    /** Has a row for each count of likes, reactions and comments, and a column for each node. */
-    private String finalState() {
-        Map<String, Map<String, Long>> counts = new TreeMap<>();
-        Function<String, Map<String, Long>> row = name -> counts.computeIfAbsent(name, unused -> new HashMap<>());
-        for (HistoryEvent.Converged post : history.all(HistoryEvent.Converged.class)) {
-            // The run records -1 for a node that did not respond.
-            if (post.count() >= 0) {
-                row.apply(post.post() + ": likes").put(post.node(), post.count());
-            }
-        }
-        for (HistoryEvent.FinalList list : history.all(HistoryEvent.FinalList.class)) {
-            String name = list.post() + (list.parent().isEmpty() ? ": counted comments" : ": counted replies");
-            row.apply(name).merge(list.node(), list.count(), Long::sum);
-        }
-        for (HistoryEvent.FinalComment held : history.all(HistoryEvent.FinalComment.class)) {
-            row.apply("all comments: " + held.comment().status()).merge(held.node(), 1L, Long::sum);
-        }
-        for (HistoryEvent.ReactionsRead reactions : history.all(HistoryEvent.ReactionsRead.class)) {
-            reactions
-                    .counts()
-                    .forEach((kind, n) ->
-                            row.apply(reactions.post() + ": " + kind).put(reactions.node(), n));
-        }
-        List<List<?>> rows = new ArrayList<>();
-        counts.forEach((name, byNode) -> {
-            List<Object> cells = new ArrayList<>(List.of(name));
-            history.nodes().forEach(node -> cells.add(byNode.get(node)));
-            rows.add(cells);
-        });
-        return table(
-                "Final state at each node",
-                Stream.concat(Stream.of("Count"), history.nodes().stream()).toList(),
-                rows);
-    }
-
-    private static <T> long count(List<T> all, Predicate<T> condition) {
-        return all.stream().filter(condition).count();
-    }
-
-    /** Returns a titled table, or nothing without rows. It is focusable so that the keyboard can scroll it. */
-    private static String table(String title, List<String> headings, List<List<?>> rows) {
-        if (rows.isEmpty()) {
+        if (charts.faults().isEmpty()) {
             return "";
         }
-        StringBuilder html = new StringBuilder("<section class=\"card\"><h2>" + title + "</h2>"
-                + "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"" + title + "\"><table><tr>");
-        for (int column = 0; column < headings.size(); column++) {
-            html.append(rows.get(0).get(column) instanceof String ? "<th>" : "<th class=\"number\">")
-                    .append(escape(headings.get(column)));
-        }
-        for (List<?> row : rows) {
-            html.append("\n<tr>");
-            row.forEach(value -> html.append(cell(value)));
+        StringBuilder html = new StringBuilder("<section class=\"card\"><h2>Faults</h2>"
+                + "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"Faults\"><table>"
+                + "<tr><th>Fault<th>Affected<th class=\"number\">From<th class=\"number\">Until");
+        for (int i = 0; i < charts.faults().size(); i++) {
+            ChartData.Band fault = charts.faults().get(i);
+            html.append("\n<tr><td>" + (i + 1) + ".\u00a0" + escape(fault.name()) + "<td>" + escape(fault.detail())
+                    + number(Text.seconds(fault.begin())) + number(Text.seconds(fault.end())));
         }
         return html.append("</table></div></section>\n").toString();
     }
 
-    /** Formats a string, a count, a time in seconds, or null for a missing count. */
-    private static String cell(Object value) {
-        if (value instanceof String text) {
-            return "<td>" + escape(text);
-        }
-        String number = value instanceof Double seconds
-                ? Text.seconds(seconds)
-                : value instanceof Long count ? Text.grouped(count) : "–";
-        return "<td class=\"number\">" + number;
+    private static String number(String formatted) {
+        return "<td class=\"number\">" + formatted;
     }
 
     private static String escape(String text) {

@@ -79,7 +79,7 @@ class ChaosCommandTest {
                 .isEqualTo(injected < 3);
         assertThat(Files.readString(out.resolve("report.html")))
                 .containsPattern("All (tested )?guarantees held")
-                .contains("<td>us<td", "<td>moderate<td", "<td>reacted: likes<td", ": counted comments<td");
+                .containsPattern("<td>1\\.\u00a0(kill|pause|delay)<td>");
         assertThat(printed.toString()).containsPattern("PASSED: (all guarantees held|.* held, \\d+ untested)\n$");
         assertPlottedLinesEndAtTheCheckedCounts(new IndexedHistory(history));
     }

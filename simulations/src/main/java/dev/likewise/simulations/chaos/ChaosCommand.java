@@ -11,7 +11,6 @@ import dev.likewise.simulations.chaos.check.Check;
 import dev.likewise.simulations.chaos.check.HistoryEvent;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryFile;
-import dev.likewise.simulations.chaos.check.HistoryFile.InvalidHistoryException;
 import dev.likewise.simulations.chaos.check.IndexedHistory;
 import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.simulations.chaos.check.Verdict;
@@ -166,8 +165,6 @@ public final class ChaosCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try {
             return execute();
-        } catch (InvalidHistoryException e) {
-            throw usageError(e.getMessage());
         } catch (IOException | ConditionTimeoutException e) {
             throw new Failure(ExitCode.BUG, e.getMessage(), e);
         }
@@ -227,7 +224,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
     }
 
-    private boolean run() throws IOException, InterruptedException, ExecutionException, InvalidHistoryException {
+    private boolean run() throws IOException, InterruptedException, ExecutionException {
         List<Workload> selected = chosen("--workload", workloads, Workload.values(), ChaosCommand::label);
         List<FaultKind> kinds = kinds();
         long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(FRESH_SEED_BOUND);
@@ -280,9 +277,9 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     /** Checks a history, prints each verdict and writes the report. Returns whether all checks passed. */
-    private boolean checkHistory(Path history, Path page) throws IOException, InvalidHistoryException {
+    private boolean checkHistory(Path history, Path page) throws IOException {
         PrintWriter stdout = spec.commandLine().getOut();
-        IndexedHistory observed = new IndexedHistory(HistoryFile.read(history));
+        IndexedHistory observed = read(history);
         List<Verdict> verdicts =
                 Check.of(observed).stream().map(one -> one.evaluate(observed)).toList();
         for (Verdict verdict : verdicts) {
@@ -307,6 +304,15 @@ public final class ChaosCommand implements Callable<Integer> {
                 .ifPresent(first -> stdout.printf(
                         Locale.ROOT, "First anomaly, at %.1f s: %s%n", first.at() / MICROS_PER_SECOND, first.what()));
         return violated == 0;
+    }
+
+    private IndexedHistory read(Path history) {
+        try {
+            return new IndexedHistory(HistoryFile.read(history));
+        } catch (IOException e) {
+            throw usageError(history + ": " + Failure.fileReason(e) + " (expected: a " + HISTORY
+                    + " that this version of chaos wrote, or its directory; repeat a run that was killed)");
+        }
     }
 
     private List<FaultKind> kinds() {

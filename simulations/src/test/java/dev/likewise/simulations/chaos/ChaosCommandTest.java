@@ -154,12 +154,12 @@ class ChaosCommandTest {
     void existingHistoryCanBeChecked() throws IOException {
         Path history = directory.resolve("history.jsonl");
         Files.writeString(history, """
-                {"entry":"run","command":"likewise chaos <x>","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":["partition"]}
-                {"entry":"tap","node":"us","user":"u","post":"p","like":true,"session":false,"begin":1,"end":2,"outcome":"OK",\
+                {"entry":"RunStarted","command":"likewise chaos <x>","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":["partition"]}
+                {"entry":"Tap","node":"us","user":"u","post":"p","like":true,"session":false,"begin":1,"end":2,"outcome":"OK",\
                 "status":201,"changed":true,"count":1,"version":"v","durability":"node","reaction":""}
-                {"entry":"converged","node":"us","post":"p","count":0,"likers":[]}
-                {"entry":"register","node":"us","user":"u","post":"p","present":false,"version":""}
-                {"entry":"end","at":9}
+                {"entry":"Converged","node":"us","post":"p","count":0,"likers":[]}
+                {"entry":"FinalRegister","node":"us","user":"u","post":"p","present":false,"version":""}
+                {"entry":"End","at":9}
                 """);
 
         assertThat(run("--check", history.toString())).isEqualTo(1);
@@ -177,12 +177,12 @@ class ChaosCommandTest {
     @Test
     void checkAcceptsADirectoryAndRejectsATruncatedHistory() throws IOException {
         Files.writeString(directory.resolve("history.jsonl"), """
-                {"entry":"run","command":"c","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":[]}
-                {"entry":"tap","regi""");
+                {"entry":"RunStarted","command":"c","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":[]}
+                {"entry":"Tap","regi""");
 
         assertThat(run("--check", directory.toString())).isEqualTo(2);
         assertThat(printed.toString())
-                .contains("history.jsonl:2: the last line is truncated")
+                .contains("history.jsonl: line 2 is truncated", "repeat a run that was killed")
                 .doesNotContain("ok ");
         assertThat(directory.resolve("report.html")).doesNotExist();
     }
@@ -210,8 +210,8 @@ class ChaosCommandTest {
                 "--faults all,none | --faults: all (expected: all, or one of partition,",
                 "--regions us,EU | --regions: EU (expected: 1 to 32 of the characters a-z, 0-9 and '-')",
                 "--out /proc/x --faults none | --out: /proc/x cannot be created",
-                "--check /nowhere | /nowhere: there is no such file",
-                "--check /proc | /proc/history.jsonl: there is no such file",
+                "--check /nowhere | /nowhere: no such file",
+                "--check /proc | /proc/history.jsonl: no such file",
                 "--regions us | --regions: us (expected: two or more, all different)",
                 "--regions us,us | --regions: us,us (expected: two or more, all different)",
             })

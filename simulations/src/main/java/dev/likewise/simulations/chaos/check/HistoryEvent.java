@@ -1,6 +1,5 @@
 package dev.likewise.simulations.chaos.check;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import java.util.Map;
@@ -12,31 +11,7 @@ import java.util.Map;
  * <p>A {@code node} is the node that the client contacted. Its name is {@code us/us-1}, as in a version, or only
  * {@code us} if the region has one node. In a run with cells, clients contact gateways.
  */
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "entry")
-@JsonSubTypes({
-    @JsonSubTypes.Type(value = HistoryEvent.RunStarted.class, name = "run"),
-    @JsonSubTypes.Type(value = HistoryEvent.Tap.class, name = "tap"),
-    @JsonSubTypes.Type(value = HistoryEvent.Read.class, name = "read"),
-    @JsonSubTypes.Type(value = HistoryEvent.CountsSampled.class, name = "sample"),
-    @JsonSubTypes.Type(value = HistoryEvent.CountPushed.class, name = "push"),
-    @JsonSubTypes.Type(value = HistoryEvent.Watch.class, name = "watch"),
-    @JsonSubTypes.Type(value = HistoryEvent.Follow.class, name = "follow"),
-    @JsonSubTypes.Type(value = HistoryEvent.ChangeObserved.class, name = "change"),
-    @JsonSubTypes.Type(value = HistoryEvent.FaultInjected.class, name = "fault"),
-    @JsonSubTypes.Type(value = HistoryEvent.DiskLost.class, name = "loss"),
-    @JsonSubTypes.Type(value = HistoryEvent.CellsStarted.class, name = "cells"),
-    @JsonSubTypes.Type(value = HistoryEvent.CutOver.class, name = "cutover"),
-    @JsonSubTypes.Type(value = HistoryEvent.SplitEnded.class, name = "split"),
-    @JsonSubTypes.Type(value = HistoryEvent.Audited.class, name = "audit"),
-    @JsonSubTypes.Type(value = HistoryEvent.Converged.class, name = "converged"),
-    @JsonSubTypes.Type(value = HistoryEvent.FinalRegister.class, name = "register"),
-    @JsonSubTypes.Type(value = HistoryEvent.ReactionsRead.class, name = "reactions"),
-    @JsonSubTypes.Type(value = HistoryEvent.Write.class, name = "write"),
-    @JsonSubTypes.Type(value = HistoryEvent.FinalComment.class, name = "comment"),
-    @JsonSubTypes.Type(value = HistoryEvent.FinalList.class, name = "list"),
-    @JsonSubTypes.Type(value = HistoryEvent.Anomaly.class, name = "anomaly"),
-    @JsonSubTypes.Type(value = HistoryEvent.End.class, name = "end"),
-})
+@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "entry")
 public sealed interface HistoryEvent {
     /**
      * The first line.

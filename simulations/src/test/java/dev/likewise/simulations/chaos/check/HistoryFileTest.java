@@ -7,9 +7,10 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
-import dev.likewise.simulations.chaos.check.HistoryFile.InvalidHistoryException;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -61,33 +62,28 @@ class HistoryFileTest {
     }
 
     private static final String RUN =
-            "{'entry':'run','command':'c','began':'','seed':1,'seconds':1,'nodes':['us','eu'],'faults':['partition']}";
-    private static final String END = "{'entry':'end','at':9}";
-    private static final String EXPECTED =
-            " (expected: a history.jsonl that this version of chaos wrote, or its directory)";
-    private static final String ANOMALY = "{'entry':'anomaly','what':'x','at':1}";
+            "{'entry':'RunStarted','command':'c','began':'','seed':1,'seconds':1,'nodes':['us','eu'],'faults':['partition']}";
+    private static final String END = "{'entry':'End','at':9}";
+    private static final String INCOMPLETE = "not exactly one complete run";
+    private static final String ANOMALY = "{'entry':'Anomaly','what':'x','at':1}";
 
     static Stream<Arguments> unusable() {
         return Stream.of(
-                arguments("", "is empty, probably because the run was killed: repeat the run"),
-                arguments(ANOMALY + "\n" + END, "does not begin with a run entry"),
-                arguments(RUN + "\n" + RUN + "\n" + END, "contains more than one run"),
-                arguments(RUN, "is incomplete"),
-                arguments(RUN + "\n" + ANOMALY, "is incomplete"),
-                arguments(RUN + "\n{'entry':'an", ":2: the last line is truncated, because the run was killed"),
-                arguments(RUN + "\n{'entry':'an\n" + END, ":2: invalid history entry"),
-                arguments(RUN + "\n{'entry':'an\n", ":2: invalid history entry"),
-                arguments("{'entry':'an", ":1: invalid history entry"),
-                arguments(
-                        RUN.replace("'seed'", "'clocks':'SKEWED','seed'"),
-                        ":1: invalid history entry: it does not match this version's format" + EXPECTED),
-                arguments(RUN + "\n\n" + END, ":2: invalid history entry"),
-                arguments(RUN + "\nnull\n" + END, ":2: invalid history entry"),
-                arguments(RUN + "\n{'entry':'anomaly','what':null,'at':1}\n" + END, ":2: invalid history entry"),
-                arguments(
-                        RUN + "\n{'entry':'anomaly','at':1}\n" + END,
-                        ":2: invalid history entry: it does not match this version's format" + EXPECTED),
-                arguments(RUN + "\n" + ANOMALY + ANOMALY + "\n" + END, ":2: invalid history entry"));
+                arguments("", INCOMPLETE),
+                arguments(ANOMALY + "\n" + END, INCOMPLETE),
+                arguments(RUN + "\n" + RUN + "\n" + END, INCOMPLETE),
+                arguments(RUN, INCOMPLETE),
+                arguments(RUN + "\n" + ANOMALY, INCOMPLETE),
+                arguments(RUN + "\n{'entry':'an", "line 2 is truncated or invalid"),
+                arguments(RUN + "\n{'entry':'an\n" + END, "line 2 is truncated or invalid"),
+                arguments(RUN + "\n{'entry':'an\n", "line 2 is truncated or invalid"),
+                arguments("{'entry':'an", "line 1 is truncated or invalid"),
+                arguments(RUN.replace("'seed'", "'clocks':'SKEWED','seed'"), "line 1 is truncated or invalid"),
+                arguments(RUN + "\n\n" + END, "line 2 is truncated or invalid"),
+                arguments(RUN + "\nnull\n" + END, "line 2 is truncated or invalid"),
+                arguments(RUN + "\n{'entry':'Anomaly','what':null,'at':1}\n" + END, "line 2 is truncated or invalid"),
+                arguments(RUN + "\n{'entry':'Anomaly','at':1}\n" + END, "line 2 is truncated or invalid"),
+                arguments(RUN + "\n" + ANOMALY + ANOMALY + "\n" + END, "line 2 is truncated or invalid"));
     }
 
     @ParameterizedTest
@@ -97,17 +93,16 @@ class HistoryFileTest {
         Files.writeString(file, text.replace('\'', '"'));
 
         assertThatThrownBy(() -> HistoryFile.read(file))
-                .isInstanceOf(InvalidHistoryException.class)
-                .hasMessageContaining(reason);
+                .isInstanceOf(IOException.class)
+                .hasMessage(reason);
     }
 
     @Test
     void binaryOrMissingFileIsRejected() throws IOException {
         Path file = Files.write(directory.resolve("history.jsonl"), new byte[] {(byte) 0xC3, 0x28, 0});
 
-        assertThatThrownBy(() -> HistoryFile.read(file)).hasMessage(file + ": not a text file" + EXPECTED);
-        assertThatThrownBy(() -> HistoryFile.read(directory.resolve("x")))
-                .hasMessageEndingWith(": there is no such file" + EXPECTED);
+        assertThatThrownBy(() -> HistoryFile.read(file)).isInstanceOf(CharacterCodingException.class);
+        assertThatThrownBy(() -> HistoryFile.read(directory.resolve("x"))).isInstanceOf(NoSuchFileException.class);
     }
 
     /** A run may be killed, so the entries must reach the file while it is still running. */

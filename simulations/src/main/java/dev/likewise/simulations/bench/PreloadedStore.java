@@ -14,11 +14,10 @@ import org.awaitility.Awaitility;
 
 /**
  * The data of a region that has accepted the first so many of {@link Traffic#feedLikes}. Filling it is slow, so it is kept
- * between runs in a directory that is named after the number of likes, and nodes only ever run on copies. A new size
- * grows from the largest smaller one, and an interrupted fill resumes.
+ * between runs in a directory that is named after the number of likes, and nodes only ever run on copies.
  */
 final class PreloadedStore {
-    /** The progress of a fill is recorded after this many likes. */
+    /** The progress of a fill is logged after this many likes. */
     private static final int STEP_LIKES = 1_000_000;
 
     private static final Duration BACKGROUND_WORK_TIMEOUT = Duration.ofMinutes(10);
@@ -72,33 +71,20 @@ final class PreloadedStore {
 
     private void fill(Path store, String name, Path checkout) throws IOException {
         Path partial = store.resolveSibling(likes + ".partial");
-        Path progress = store.resolveSibling(likes + ".progress");
-        if (!Files.exists(progress)) {
-            Trees.remove(partial);
-            int base = largestSmallerSize(store.getParent());
-            if (base > 0) {
-                copy(store.resolveSibling(Integer.toString(base)), partial);
-            }
-            record(progress, base);
-        }
-        int stored = Integer.parseInt(Files.readString(progress));
-        Traffic traffic = Traffic.feedLikes(options.posts).skip(stored);
+        Trees.remove(partial);
+        Traffic traffic = Traffic.feedLikes(options.posts);
         Nodes nodes = new Nodes(testbed, name + "-filling-" + likes, checkout, topology, partial);
-        while (stored < likes) {
+        for (int stored = 0; stored < likes; stored += STEP_LIKES) {
             testbed.log("filling " + store + ": " + stored + " likes so far");
-            // A resumed fill repeats part of a step, which is harmless because a repeated like changes nothing.
             int step = Math.min(STEP_LIKES, likes - stored);
             testbed.fill(nodes.load(Protocol.BATCH, traffic, Workloads.BATCH_CONNECTIONS), step);
-            stored += step;
-            record(progress, stored);
         }
         if (!nodes.hasCorrectCounts(traffic)) {
-            throw new IOException(partial + " does not have the expected counts; delete " + store.getParent());
+            throw new IOException(partial + " does not have the expected counts");
         }
         // Otherwise each copy would begin by repeating the pending compactions.
         awaitBackgroundWork(nodes);
         nodes.stop();
-        Files.delete(progress);
         Files.move(partial, store);
     }
 
@@ -120,23 +106,6 @@ final class PreloadedStore {
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> likes < STEP_LIKES || nodes.havePreloaded());
         awaitBackgroundWork(nodes);
-    }
-
-    private int largestSmallerSize(Path sizes) throws IOException {
-        try (Stream<Path> stores = Files.list(sizes)) {
-            return stores.map(store -> store.getFileName().toString())
-                    .filter(name -> name.matches("\\d+"))
-                    .mapToInt(Integer::parseInt)
-                    .filter(size -> size < likes)
-                    .max()
-                    .orElse(0);
-        }
-    }
-
-    private static void record(Path progress, int stored) throws IOException {
-        Path next =
-                Files.writeString(progress.resolveSibling(progress.getFileName() + ".new"), Integer.toString(stored));
-        Files.move(next, progress, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Copies a tree. RocksDB never modifies a table file, so within one file system these become hard links. */

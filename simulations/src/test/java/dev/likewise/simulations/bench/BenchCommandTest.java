@@ -72,21 +72,21 @@ class BenchCommandTest {
     }
 
     @Test
-    void preloadedStoreGrowsFromASmallerOneAndRunsLeaveItUnchanged() throws IOException {
+    void preloadedStoreIsReusedAndRunsLeaveItUnchanged() throws IOException {
         assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
         List<String> notes = new ArrayList<>();
 
-        // The counts would be wrong if the second store had inherited the taps of the first run.
+        // The counts would be wrong if the second run had inherited the taps of the first run.
         Result soak = runBriefly(Workload.SOAK, 1_000, notes);
-        Result larger = runBriefly(Workload.SOAK, 2_000, notes);
+        Result again = runBriefly(Workload.SOAK, 1_000, notes);
 
-        assertThat(List.of(soak, larger)).allMatch(Result::countsAreCorrect);
+        assertThat(List.of(soak, again)).allMatch(Result::countsAreCorrect);
         assertThat(soak.rounds(Result.RATE, "likewise")).singleElement().matches(rate -> rate > 0);
         assertThat(notes)
                 .filteredOn(note -> note.startsWith("filling"))
-                .last()
+                .singleElement()
                 .asString()
-                .endsWith("2000: 1000 likes so far");
+                .endsWith("1000: 0 likes so far");
     }
 
     @Test

@@ -3,17 +3,12 @@ package dev.likewise.simulations.sim;
 import dev.likewise.cli.base.DurationConverter;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.cli.shell.Shell.StopSignal;
-import dev.likewise.cli.shell.Time;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.simulations.sim.Simulation.Mode;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,12 +40,7 @@ import picocli.CommandLine.Spec;
         })
 public final class SimCommand implements Callable<Integer> {
     private static final long FRESH_SEED_BOUND = 1L << 40;
-
-    /** The status of a process that Ctrl-C has ended. */
-    private static final int INTERRUPTED = 130;
-
-    /** How long Ctrl-C waits for the current seed, which normally takes about a second. */
-    private static final int STOP_SECONDS = 20;
+    private static final int SEEDS_PER_NOTE = 100;
 
     @Option(names = "--seeds", paramLabel = "N", description = "How many seeds (default: 1000, or 1 with --seed).")
     private Long seeds;
@@ -107,16 +97,6 @@ public final class SimCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    private final StopSignal stop;
-
-    public SimCommand() {
-        this(Shell.ofProcess().stop());
-    }
-
-    SimCommand(StopSignal stop) {
-        this.stop = stop;
-    }
-
     @Override
     public Integer call() {
         if (seeds != null && seeds < 1) {
@@ -165,34 +145,15 @@ public final class SimCommand implements Callable<Integer> {
         if (seed == null) {
             output.note("Starting at seed " + first);
         }
-        SeedProgress progress = new SeedProgress(output, Time.SYSTEM, count, Optional.ofNullable(duration));
-        AtomicBoolean stopping = new AtomicBoolean();
-        CountDownLatch reported = new CountDownLatch(1);
-        stop.onStop(() -> {
-            stopping.set(true);
-            await(reported);
-        });
-        try {
-            Swarm.Outcome outcome =
-                    Swarm.run(first, modes, broken, passed -> !stopping.get() && progress.advance(passed));
-            boolean interrupted = stopping.get();
-            progress.erase();
-            report.seeds(outcome, modes, broken, trace, shrink, interrupted);
-            if (outcome.failure().isPresent()) {
-                return 1;
+        long began = System.nanoTime();
+        Swarm.Outcome outcome = Swarm.run(first, modes, broken, passed -> {
+            if (passed % SEEDS_PER_NOTE == 0) {
+                output.note(Text.count(passed, "seed") + " passed");
             }
-            return interrupted ? INTERRUPTED : 0;
-        } finally {
-            reported.countDown();
-        }
-    }
-
-    private static void await(CountDownLatch reported) {
-        try {
-            reported.await(STOP_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+            return passed < count && (duration == null || System.nanoTime() - began < duration.toNanos());
+        });
+        report.seeds(outcome, modes, broken, trace, shrink);
+        return outcome.failure().isPresent() ? 1 : 0;
     }
 
     private Output output() {
@@ -204,7 +165,7 @@ public final class SimCommand implements Callable<Integer> {
                 process.outIsTerminal(),
                 process.errIsTerminal(),
                 process.time(),
-                stop);
+                process.stop());
         return new Output(shell, json, false, false);
     }
 

@@ -38,12 +38,9 @@ final class SimReport {
      *
      * @param trace whether to print every event of the first seed
      * @param shrink whether to search for a smaller schedule after a failure
-     * @param interrupted whether a signal ended the run, which then does not count as passed
      */
-    void seeds(
-            Outcome outcome, List<Mode> modes, Mutation mutation, boolean trace, boolean shrink, boolean interrupted) {
+    void seeds(Outcome outcome, List<Mode> modes, Mutation mutation, boolean trace, boolean shrink) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("interrupted", interrupted);
         json.put("first_seed", outcome.firstSeed());
         json.put("seeds", outcome.seeds());
         json.put("schedules", outcome.schedules());
@@ -65,12 +62,7 @@ final class SimReport {
         if (modes.contains(Mode.CELLS)) {
             cellSummary(outcome.counters());
         }
-        String schedules = Text.count(outcome.schedules(), "schedule");
-        if (interrupted) {
-            finish(false, "INTERRUPTED", "no violation in the " + schedules + " that finished", json);
-        } else {
-            finish(true, "all invariants held in " + schedules, json);
-        }
+        finish(true, "all invariants held in " + Text.count(outcome.schedules(), "schedule"), json);
     }
 
     private void summary(Outcome outcome) {
@@ -304,17 +296,13 @@ final class SimReport {
     }
 
     private boolean finish(boolean passed, String verdict, Map<String, Object> details) {
-        return finish(passed, passed ? "PASSED" : "FAILED", verdict, details);
-    }
-
-    private boolean finish(boolean passed, String label, String verdict, Map<String, Object> details) {
         if (output.isJson()) {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("passed", passed);
             json.putAll(details);
             output.json(json);
         } else {
-            output.verdict(passed, label + ": " + verdict);
+            output.verdict(passed, (passed ? "PASSED: " : "FAILED: ") + verdict);
         }
         return passed;
     }

@@ -27,25 +27,8 @@ class SimCommandTest {
     }
 
     @Test
-    void interruptedRunSummarizesItsSeedsAndDoesNotPass() {
-        SimRun run = SimRun.interrupted("--seed 1 --duration 30s");
-
-        assertThat(run.status()).isEqualTo(130);
-        assertThat(run.out())
-                .startsWith("Seeds      1")
-                .containsPattern("\nINTERRUPTED: no violation in the \\d+ schedules that finished\n$")
-                .doesNotContain("PASSED");
-    }
-
-    @Test
-    void jsonOfAnInterruptedRunHasNeitherAPassNorAFailure() throws IOException {
-        JsonNode json = new ObjectMapper()
-                .readTree(SimRun.interrupted("--seed 1 --duration 30s --json").out());
-
-        assertThat(json.path("interrupted").asBoolean()).isTrue();
-        assertThat(json.path("passed").asBoolean(true)).isFalse();
-        assertThat(json.path("failure").isNull()).isTrue();
-        assertThat(json.path("seeds").asLong()).isPositive();
+    void runEndsAfterItsDuration() {
+        assertThat(SimRun.of("--seed 1 --duration 1ms").lines()).endsWith("PASSED: all invariants held in 2 schedules");
     }
 
     @Test

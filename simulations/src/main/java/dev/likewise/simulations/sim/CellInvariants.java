@@ -11,7 +11,6 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.cells.CellIdentity;
-import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.Now;
@@ -322,7 +321,6 @@ final class CellInvariants implements World.Checker {
     public void committed(SimNode node, StepOutcome outcome) {
         for (RegisterWrite write : registersOf(outcome)) {
             if (write.before().register().present() && write.after().isNone()) {
-                world.counters.increment(Counter.DROPPED);
                 if (promised.contains(write.key()) && !hasCopy(write.key())) {
                     throw new InvariantViolation(
                             SURVIVES,
@@ -355,9 +353,6 @@ final class CellInvariants implements World.Checker {
             }
         }
     }
-
-    @Override
-    public void written(SimNetwork.Endpoint end, Frame frame) {}
 
     /** Checks a change of a gateway's map. */
     static void checkMapChange(CellMap before, CellMap after) {

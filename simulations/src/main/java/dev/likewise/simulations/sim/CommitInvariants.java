@@ -133,7 +133,6 @@ final class CommitInvariants {
 
     /** A trim may remove a prefix of a log, but never a local delta that no other node has stored durably. */
     private void checkTrim(SimNode node, int shard, ReplicaId origin, long last) {
-        world.counters.increment(Counter.TRIMS);
         world.trace.log(node.index, shard, () -> "trims the log of " + EventTrace.name(origin) + " up to #" + last);
         long first = node.store().shard(shard).logExtent(origin).firstSeq();
         if (first != 0 && first <= last) {
@@ -293,7 +292,6 @@ final class CommitInvariants {
             if (write instanceof StageWrite.Put put
                     && put.chunk() == 0
                     && held.staged().stream().noneMatch(before -> before.id() == put.id())) {
-                world.counters.increment(Counter.SNAPSHOTS_REQUESTED);
                 world.trace.log(node.index, shard, () -> "requests a snapshot");
             }
         }

@@ -15,7 +15,6 @@ final class Counters {
         REACTIONS("reactions"),
         COMMENT_CHANGES("comment_changes"),
         RESPONDED("acknowledged"),
-        UNKNOWN("unknown"),
         RETRIES("retries"),
         /** Requests that a home node has served for another entry node. */
         FORWARDED("forwarded"),
@@ -23,14 +22,8 @@ final class Counters {
         FAILOVERS("failovers"),
         /** Attempts that were served from an idempotency record. */
         REPLAYS("replays"),
-        /** Attempts that were acknowledged with the durability "region". */
-        IN_REGION("durable_in_region"),
-        FRAMES("frames"),
         FRAMES_LOST("frames_lost"),
-        LINKS("links"),
         CRASHES("crashes"),
-        COMMITS_LOST("commits_lost"),
-        STOPS("stops"),
         STORE_FAULTS("store_faults"),
         PARTITIONS("partitions"),
         /** Exports started by consumers of the change feed. */
@@ -47,20 +40,14 @@ final class Counters {
         DELTAS_RECEIVED("deltas_received"),
         CORRECTIONS("corrections"),
         PULLS("pulls"),
-        /** Commits that trim a log. */
-        TRIMS("trims"),
         PURGES("purges"),
         /** Tombstones that were rewritten without their credits. */
         SETTLED("tombstones_settled"),
         ENTRIES_PURGED("counter_entries_purged"),
-        SNAPSHOTS_REQUESTED("snapshots_requested"),
-        SNAPSHOTS_SERVED("snapshots_served"),
         SNAPSHOTS_MERGED("snapshots_merged"),
         SNAPSHOTS_ABANDONED("snapshots_abandoned"),
         /** Shards for which a new node has completed its initial sync. */
         JOINS("joins"),
-        /** Digests of a shard that one node sent to another. */
-        DIGESTS("digests"),
         /** This counter and the next four count the events of {@link Disasters}. */
         LOST("disks_lost"),
         ROLLED_BACK("disks_rolled_back"),
@@ -74,8 +61,6 @@ final class Counters {
         LOST_WHILE_REBOOTSTRAPPING("disks_lost_while_rebootstrapping"),
         /** Splits of a cell that have cut over. */
         CUTOVERS("cutovers"),
-        /** Registers that a node has deleted because they moved to another cell. */
-        DROPPED("registers_dropped"),
         /** Wrong peers, names, backups and commands of {@link CellOperator}. */
         MISTAKES("operator_mistakes"),
         CELLS_RECOVERED("cells_recovered"),
@@ -85,14 +70,8 @@ final class Counters {
         RECOVERED("taps_recovered"),
         /** Taps below the horizon that recovery has withheld although the cluster never received them. */
         WITHHELD_UNREPLICATED("taps_withheld_unreplicated"),
-        FORKS("forks"),
-        /** Count lane frames, which carry counter entries ahead of their deltas. */
-        COUNT_LANE_FRAMES("count_lane_frames"),
         EVENTS("events"),
-        VIRTUAL_MILLIS("virtual_ms"),
-        HEAL_MILLIS("convergence_ms"),
-        /** The slowest convergence, as a percentage of the allowed time. */
-        HEAL_PERCENT_MAX("convergence_percent_max");
+        VIRTUAL_MILLIS("virtual_ms");
 
         private final String jsonName;
 
@@ -116,19 +95,9 @@ final class Counters {
         faults.merge(kind, 1L, Long::sum);
     }
 
-    void max(Counter counter, long value) {
-        counts.merge(counter, value, Math::max);
-    }
-
     void addAll(Counters other) {
         other.faults.forEach((kind, count) -> faults.merge(kind, count, Long::sum));
-        other.counts.forEach((counter, count) -> {
-            if (counter == Counter.HEAL_PERCENT_MAX) {
-                max(counter, count);
-            } else {
-                add(counter, count);
-            }
-        });
+        other.counts.forEach(this::add);
     }
 
     long of(Counter counter) {

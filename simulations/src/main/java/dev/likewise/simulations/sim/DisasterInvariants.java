@@ -10,7 +10,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
@@ -112,7 +111,6 @@ final class DisasterInvariants implements World.Checker {
                             node.index,
                             shard,
                             () -> "commits " + EventTrace.delta(delta.origin(), delta.seq(), DeltaReader.read(delta))));
-            world.counters.add(Counter.TRIMS, commit.trims().isEmpty() ? 0 : 1);
             Set<Subject> touched = new HashSet<>();
             for (RegisterWrite write : commit.registers()) {
                 touched.add(write.key().subject());
@@ -189,11 +187,6 @@ final class DisasterInvariants implements World.Checker {
     /** Whether a replica's data, and a snapshot of it, may lack what the cluster has purged. */
     private boolean isSuspect(ReplicaId replica) {
         return world.duplicated.contains(replica) || world.dismissed.contains(replica);
-    }
-
-    @Override
-    public void written(SimNetwork.Endpoint end, Frame frame) {
-        world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
     }
 
     /** A purge in a cluster that was bootstrapped by accident may destroy the only copy of an unlike. */

@@ -126,7 +126,6 @@ final class MessageInvariants {
         } else if (message instanceof Message.Ack ack) {
             requireDurable(node, shard, ack.applied(), "acknowledges ");
         } else if (message instanceof Message.SnapshotPart part) {
-            world.counters.add(Counter.SNAPSHOTS_SERVED, part.last() ? 1 : 0);
             if (part.chunk() == 1) {
                 requireDurable(node, shard, SnapshotHeads.read(part.content()).applied(), "serves a snapshot of ");
             }
@@ -258,8 +257,6 @@ final class MessageInvariants {
 
     void written(SimNetwork.Endpoint end, Frame frame) {
         world.counters.add(Counter.PULLS, frame.hasPull() ? 1 : 0);
-        world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
-        world.counters.add(Counter.COUNT_LANE_FRAMES, frame.hasLane() ? 1 : 0);
         boolean periodic = frame.hasReport() || frame.hasHeartbeat() || frame.hasDigest();
         if (quiet && !periodic && !end.isToSelf()) {
             throw new InvariantViolation(

@@ -130,7 +130,6 @@ final class RegionInvariants {
      */
     void responded(SimNode node, Attempt attempt, Durability durability) {
         if (durability == Durability.REGION) {
-            world.counters.increment(Counter.IN_REGION);
             world.trace.log(node.index, world.shardOf(attempt.key()), () -> "a sibling has " + attempt.request);
             LocalDelta end = ends.get(attempt);
             require(

@@ -94,7 +94,6 @@ final class SimNetwork {
         ends.removeIf(end -> !end.isOpen());
         ends.add(dialed);
         ends.add(accepted);
-        world.counters.increment(Counter.LINKS);
         to.connected(accepted, from.node.address(), false);
         from.after(back, () -> {
             if (dialed.isOpen()) {

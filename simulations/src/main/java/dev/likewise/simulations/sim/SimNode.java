@@ -184,7 +184,6 @@ final class SimNode {
     void crash(int keep, boolean machineToo) {
         int unsynced = store.unsynced();
         world.counters.increment(Counter.CRASHES);
-        world.counters.add(Counter.COMMITS_LOST, unsynced - keep);
         world.trace.log(
                 index,
                 () -> "crashes, losing " + (unsynced - keep) + " of " + unsynced + " commits that were not synced");
@@ -194,7 +193,6 @@ final class SimNode {
 
     /** Shuts the process down gracefully: it syncs and responds to the accepted taps, and notifies its peers. */
     void stop() {
-        world.counters.increment(Counter.STOPS);
         world.trace.log(index, () -> "stops");
         if (process.drainAndStop()) {
             end(store.reopen());

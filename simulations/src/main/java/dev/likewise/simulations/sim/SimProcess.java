@@ -216,7 +216,6 @@ final class SimProcess implements LinkDriver {
 
     void received(long link, byte[] bytes) {
         run(() -> {
-            world.counters.increment(Counter.FRAMES);
             world.trace.digest(Arrays.hashCode(bytes));
             Frame frame = cell.received(world.mutation.received(parse(bytes), this));
             world.counters.add(Counter.DELTAS_RECEIVED, frame.getDeltas().getDeltasCount());
@@ -405,7 +404,6 @@ final class SimProcess implements LinkDriver {
     /** Handles a fault that a step has detected in a peer or in this replica. */
     void handleFault(StepOutcome.ReplicaFault fault) {
         if (fault.kind() == StepOutcome.ReplicaFault.Kind.FORKED && !members.isRetired(fault.origin())) {
-            world.counters.increment(Counter.FORKS);
             run(() -> gossip.retire(node.clock.now(), fault.origin()));
         }
         if (fault.kind().requiresQuarantine()) {

@@ -139,14 +139,11 @@ class Simulation {
     }
 
     private void awaitConvergence(BooleanSupplier converged) {
-        long bound = world.plan.healMillis(world.invariants.history.deltas());
-        long took = await(converged, bound);
-        world.counters.add(Counter.HEAL_MILLIS, took);
-        world.counters.max(Counter.HEAL_PERCENT_MAX, 100 * took / bound);
+        await(converged, world.plan.healMillis(world.invariants.history.deltas()));
     }
 
-    /** Runs until the cluster has converged, and returns the elapsed virtual milliseconds. */
-    final long await(BooleanSupplier converged, long boundMillis) {
+    /** Runs until the cluster has converged. */
+    final void await(BooleanSupplier converged, long boundMillis) {
         long began = world.time.millis();
         while (!converged.getAsBoolean()) {
             if (world.time.millis() - began > boundMillis) {
@@ -155,7 +152,6 @@ class Simulation {
             }
             runFor(STEP_MILLIS);
         }
-        return world.time.millis() - began;
     }
 
     final void countEvents() {

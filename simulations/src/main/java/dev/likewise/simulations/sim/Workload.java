@@ -300,7 +300,6 @@ final class Workload {
         Client client = clients.get(tap.key());
         client.open--;
         client.sequential = false;
-        world.counters.increment(Counter.UNKNOWN);
         if (retries > 0 && !over && random.chance(plan.retryPercent())) {
             world.counters.increment(Counter.RETRIES);
             boolean stays = world.plan.hasSiblings() && random.chance(RETRY_IN_REGION_PERCENT);

@@ -46,7 +46,7 @@ final class World {
         default void reloaded(SimNode node) {}
 
         /** Called when one end of a connection sends a frame. */
-        void written(SimNetwork.Endpoint end, Frame frame);
+        default void written(SimNetwork.Endpoint end, Frame frame) {}
 
         /** Called for each event on a link. */
         default void linkEvent(SimNode node, LinkEvent event) {}

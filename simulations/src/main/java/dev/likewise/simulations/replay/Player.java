@@ -9,23 +9,25 @@ import dev.likewise.client.NodeClient;
 import dev.likewise.client.NodeResponse;
 import dev.likewise.client.Tap;
 import dev.likewise.client.TapResult;
+import dev.likewise.simulations.replay.Trace.Pair;
+import dev.likewise.simulations.replay.Trace.RecordedTap;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 
 /**
- * Replays a trace with many users concurrently, keeping each user's taps in order.
+ * Replays a trace on concurrent lanes. Each user belongs to one lane, which keeps that user's taps in order.
  *
  * <p>A failed tap is retried on the next node, with a backoff after each round. This is safe because taps are
  * idempotent.
@@ -33,6 +35,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class Player {
     private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(60);
     private static final long AVOID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Trace trace;
@@ -43,8 +46,7 @@ final class Player {
     private final AtomicLongArray avoidUntil;
 
     private final Time time;
-    private final TapQueue queue;
-    private final Sessions sessions;
+    private final AtomicLong begun = new AtomicLong();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder retries = new LongAdder();
     private final LongAdder failovers = new LongAdder();
@@ -57,8 +59,6 @@ final class Player {
         this.nodes = nodes;
         this.avoidUntil = new AtomicLongArray(nodes.size());
         this.time = time;
-        this.queue = new TapQueue(trace);
-        this.sessions = new Sessions(trace);
     }
 
     /**
@@ -72,14 +72,14 @@ final class Player {
         for (int node = 0; node < nodes.size(); node++) {
             avoidUntil.set(node, start);
         }
-        CountDownLatch running = new CountDownLatch(options.concurrency());
-        for (int i = 0; i < options.concurrency(); i++) {
-            Thread thread = new Thread(() -> work(running), "replay-" + i);
-            thread.setDaemon(true);
-            thread.start();
-        }
+        ExecutorService lanes = Executors.newCachedThreadPool();
+        trace.taps().stream()
+                .collect(Collectors.groupingBy(tap -> Math.floorMod(tap.user().hashCode(), options.concurrency())))
+                .values()
+                .forEach(lane -> lanes.execute(() -> playLane(lane)));
+        lanes.shutdown();
         try {
-            while (!running.await(200, TimeUnit.MILLISECONDS)) {
+            while (!lanes.awaitTermination(200, TimeUnit.MILLISECONDS)) {
                 watcher.run();
             }
         } catch (InterruptedException e) {
@@ -96,24 +96,21 @@ final class Player {
                 acknowledged.sum(), retries.sum(), failovers.sum(), Duration.ofNanos(time.nanos() - start));
     }
 
-    private void work(CountDownLatch running) {
+    private void playLane(List<RecordedTap> lane) {
+        Sessions sessions = new Sessions();
         try {
-            int tap = queue.take();
-            while (tap != TapQueue.NONE && failure.get() == null) {
-                pace(tap);
-                send(tap);
-                tap = queue.takeAfter(tap);
+            for (int i = 0; i < lane.size() && failure.get() == null; i++) {
+                pace();
+                send(lane.get(i), sessions);
             }
         } catch (RuntimeException | Error e) {
             failure.compareAndSet(null, e);
-        } finally {
-            running.countDown();
         }
     }
 
-    private void pace(int tap) {
+    private void pace() {
         if (options.tapsPerSecond() > 0) {
-            long due = start + (long) (tap * 1e9 / options.tapsPerSecond());
+            long due = start + (long) (begun.getAndIncrement() * 1e9 / options.tapsPerSecond());
             long left = due - time.nanos();
             if (left > 0) {
                 time.pause(Duration.ofNanos(left));
@@ -121,13 +118,16 @@ final class Player {
         }
     }
 
-    private void send(int tap) {
-        int preferred = options.spread().choose(options.seed(), tap, trace.userOf(tap), nodes.size());
-        long end = time.nanos() + options.retryTimeout().toNanos();
+    private void send(RecordedTap tap, Sessions sessions) {
+        int preferred =
+                options.spread().choose(options.seed(), tap.line(), tap.user().hashCode(), nodes.size());
+        long end = time.nanos() + RETRY_TIMEOUT.toNanos();
         for (int attempt = 0; failure.get() == null; attempt++) {
             int node = atOrAfter(preferred + attempt);
             try {
-                NodeResponse<TapResult> response = send(tap, nodes.get(node));
+                NodeResponse<TapResult> response = nodes.get(node)
+                        .as(tap.user(), sessions.of(tap))
+                        .tap(tap.like() ? Tap.like(tap.post()) : Tap.unlike(tap.post()));
                 sessions.responded(tap, response.session());
                 acknowledged.increment();
                 if (node != preferred) {
@@ -158,13 +158,7 @@ final class Player {
         return node % nodes.size();
     }
 
-    private NodeResponse<TapResult> send(int tap, NodeClient node) {
-        String post = trace.post(trace.postOf(tap));
-        return node.as(trace.user(trace.userOf(tap)), sessions.of(tap))
-                .tap(trace.isLike(tap) ? Tap.like(post) : Tap.unlike(post));
-    }
-
-    private void beforeNext(int tap, int attempt, Duration retryAfter, long end, Failure last) {
+    private void beforeNext(RecordedTap tap, int attempt, Duration retryAfter, long end, Failure last) {
         if (time.nanos() - end >= 0) {
             throw atLine(tap, last);
         }
@@ -180,8 +174,8 @@ final class Player {
         return a.compareTo(b) < 0 ? a : b;
     }
 
-    private Failure atLine(int tap, Failure e) {
-        return new Failure(e.exitCode(), "line " + trace.lineOf(tap) + " was not accepted: " + e.getMessage(), e);
+    private Failure atLine(RecordedTap tap, Failure e) {
+        return new Failure(e.exitCode(), "line " + tap.line() + " was not accepted: " + e.getMessage(), e);
     }
 
     private static void rethrow(Throwable failure) {
@@ -200,9 +194,8 @@ final class Player {
      * @param seed the seed for {@link Spread#RANDOM} and {@link Spread#USER}
      * @param concurrency the maximum number of taps in flight, at least 1
      * @param tapsPerSecond 0 for as fast as the nodes respond
-     * @param retryTimeout how long one tap is retried
      */
-    record PlayOptions(Spread spread, long seed, int concurrency, double tapsPerSecond, Duration retryTimeout) {}
+    record PlayOptions(Spread spread, long seed, int concurrency, double tapsPerSecond) {}
 
     /**
      * The totals of a replay.
@@ -237,84 +230,25 @@ final class Player {
         }
     }
 
-    /** Hands out taps in the order of the trace, with at most one tap per user in flight. Safe for all threads. */
-    static final class TapQueue {
-        static final int NONE = -1;
-
-        private final Trace trace;
-        /** The users with a tap in flight, and their waiting taps. */
-        private final Map<Integer, Queue<Integer>> inFlight = new HashMap<>();
-
-        private int next;
-
-        TapQueue(Trace trace) {
-            this.trace = trace;
-        }
-
-        /** A tap that may be sent now, {@link #NONE} if all have been handed out or wait for others. */
-        synchronized int take() {
-            while (next < trace.taps()) {
-                int tap = next++;
-                Queue<Integer> waiting = inFlight.get(trace.userOf(tap));
-                if (waiting == null) {
-                    inFlight.put(trace.userOf(tap), new ArrayDeque<>());
-                    return tap;
-                }
-                waiting.add(tap);
-            }
-            return NONE;
-        }
-
-        /** Marks a tap as acknowledged and returns the next one, from the same user if one is waiting. */
-        synchronized int takeAfter(int responded) {
-            Integer tap = inFlight.get(trace.userOf(responded)).poll();
-            if (tap != null) {
-                return tap;
-            }
-            inFlight.remove(trace.userOf(responded));
-            return take();
-        }
-    }
-
     /**
-     * The session tokens of all users. Thread-safe, provided that only one thread at a time handles a user.
+     * The session tokens of the users of one lane.
      *
      * <p>A token remembers only a user's last 16 taps, so a repeated tap on a post carries the token from the earlier
      * tap on that post. The later tap then gets the later version, regardless of clock skew between nodes.
      */
     static final class Sessions {
-        private final Trace trace;
-        private final Map<Integer, String> newest = new ConcurrentHashMap<>();
-        private final Map<Long, String> ofPair = new ConcurrentHashMap<>();
-        /** The last tap of each pair that has several taps. */
-        private final Map<Long, Integer> lastOf = new HashMap<>();
+        private final Map<String, String> ofUser = new HashMap<>();
+        private final Map<Pair, String> ofPair = new HashMap<>();
 
-        Sessions(Trace trace) {
-            this.trace = trace;
-            Map<Long, Integer> seen = new HashMap<>();
-            for (int tap = 0; tap < trace.taps(); tap++) {
-                if (seen.put(trace.pairOf(tap), tap) != null) {
-                    lastOf.put(trace.pairOf(tap), tap);
-                }
-            }
+        Optional<String> of(RecordedTap tap) {
+            return Optional.ofNullable(ofPair.getOrDefault(tap.pair(), ofUser.get(tap.user())));
         }
 
-        Optional<String> of(int tap) {
-            String own = ofPair.get(trace.pairOf(tap));
-            return Optional.ofNullable(own == null ? newest.get(trace.userOf(tap)) : own);
-        }
-
-        void responded(int tap, Optional<String> session) {
-            if (session.isEmpty()) {
-                return;
-            }
-            newest.put(trace.userOf(tap), session.get());
-            Integer last = lastOf.get(trace.pairOf(tap));
-            if (last != null && tap < last) {
-                ofPair.put(trace.pairOf(tap), session.get());
-            } else {
-                ofPair.remove(trace.pairOf(tap));
-            }
+        void responded(RecordedTap tap, Optional<String> session) {
+            session.ifPresent(token -> {
+                ofUser.put(tap.user(), token);
+                ofPair.put(tap.pair(), token);
+            });
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.replay;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.shell.ExitCode;
@@ -17,10 +18,8 @@ import dev.likewise.simulations.replay.Trace.Outcome;
 import dev.likewise.simulations.replay.Verifier.Verification;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +45,7 @@ import picocli.CommandLine.Parameters;
 public final class ReplayCommand extends ClientCommand {
     private static final Duration AGREE_TIMEOUT = Duration.ofSeconds(60);
     private static final int CONCURRENCY_MAX = 1024;
+    private static final int DIFFERENCES_SHOWN = 10;
 
     @Parameters(paramLabel = "FILE.csv", description = "The taps.")
     Path file;
@@ -74,16 +74,6 @@ public final class ReplayCommand extends ClientCommand {
             description = "The maximum number of concurrent taps (default: 64).")
     int concurrency;
 
-    @Option(
-            names = "--give-up",
-            paramLabel = "TIME",
-            defaultValue = "60s",
-            description = "How long to retry one tap (default: 60s).")
-    Duration retryTimeout;
-
-    @Option(names = "--trust-ids", description = "Accept ids that look damaged, such as NULL, 7.0 or 1.2E+11.")
-    boolean trustsIds;
-
     @Option(names = "--verify", description = "Check the final counts against the file.")
     boolean verify;
 
@@ -105,7 +95,7 @@ public final class ReplayCommand extends ClientCommand {
     protected int run(Output output) {
         rejectUnless(verify, "without --verify", "--settle");
         PlayOptions options = options();
-        Trace trace = Trace.read(file, trustsIds);
+        Trace trace = Trace.read(file);
         Outcome outcome = Outcome.of(trace);
         List<NodeClient> nodes = urls.nodes();
         output.note("seed " + options.seed());
@@ -117,7 +107,12 @@ public final class ReplayCommand extends ClientCommand {
             }
         } finally {
             // The taps were replayed, so print the report even if verification fails.
-            new Report(file, trace, outcome, options, played, verification).write(output);
+            Report report = new Report(
+                    options.seed(), played, outcome.users(), outcome.likes().size(), outcome.livePairs(), verification);
+            output.result(report, report.totals());
+            if (verification != null && !output.isJson()) {
+                print(verification, output);
+            }
         }
         return verification == null || verification.isCorrect() ? ExitCode.OK : ExitCode.NO;
     }
@@ -127,7 +122,8 @@ public final class ReplayCommand extends ClientCommand {
         if (!output.progressWanted()) {
             return player.play(() -> {});
         }
-        ProgressBar bar = new ProgressBar(trace.taps(), "taps", shell.time().nanos());
+        ProgressBar bar =
+                new ProgressBar(trace.taps().size(), "taps", shell.time().nanos());
         try {
             return player.play(() ->
                     output.progress(bar.at(player.totals().taps(), shell.time().nanos())));
@@ -141,7 +137,7 @@ public final class ReplayCommand extends ClientCommand {
             throw Failure.usage("--concurrency: " + concurrency + " (expected: 1 to " + CONCURRENCY_MAX + ")");
         }
         long chosen = seed == null ? new SplittableRandom().nextInt(1, 1_000_000) : seed;
-        return new PlayOptions(spread(), chosen, concurrency, tapsPerSecond(), retryTimeout);
+        return new PlayOptions(spread(), chosen, concurrency, tapsPerSecond());
     }
 
     private Spread spread() {
@@ -163,117 +159,50 @@ public final class ReplayCommand extends ClientCommand {
         throw Failure.usage("--rate: '" + rate + "' (expected: taps per second, or max)");
     }
 
+    private static void print(Verification verification, Output output) {
+        String after = " (after " + Text.seconds(verification.waited()) + ")";
+        if (verification.isCorrect()) {
+            output.verdict(true, "correct: every post in every region matches the file" + after);
+            return;
+        }
+        Table table = new Table("POST", "REGION", "EXPECTED", "ACTUAL");
+        verification.differences().stream()
+                .limit(DIFFERENCES_SHOWN)
+                .forEach(one -> table.row(
+                        one.post(), one.region(), one.expected(), one.shown() < 0 ? "-" : (Object) one.shown()));
+        output.table(table);
+        String wrong = Text.count(verification.differences().size(), "difference") + " from the file" + after;
+        output.verdict(
+                false,
+                verification.agree()
+                        ? "mismatch: the regions agree, but with " + wrong + "; were there likes on these posts before?"
+                        : "mismatch: the regions still differ, with " + wrong);
+    }
+
     /**
-     * The result of the command.
+     * The result of the command. In JSON, durations are in seconds.
      *
      * @param verification null without {@code --verify}
      */
     private record Report(
-            Path file,
-            Trace trace,
-            Outcome outcome,
-            PlayOptions options,
-            ReplayTotals played,
+            long seed,
+            @JsonUnwrapped ReplayTotals played,
+            long users,
+            int posts,
+            long livePairs,
             Verification verification) {
-        private static final int DIFFERENCES_SHOWN = 10;
-
-        void write(Output output) {
-            if (output.isJson()) {
-                output.json(json());
-            } else {
-                print(output);
-            }
-        }
-
-        private Map<String, Object> json() {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("file", file);
-            json.put("spread", options.spread().name().toLowerCase(Locale.ROOT));
-            json.put("seed", options.seed());
-            json.put("taps", played.taps());
-            json.put("retries", played.retries());
-            json.put("failovers", played.failovers());
-            json.put("seconds", played.time().toMillis() / 1e3);
-            json.put("taps_per_second", Math.round(played.rate()));
-            json.put("users", trace.users());
-            json.put("posts", trace.posts().size());
-            json.put("pairs", outcome.pairs());
-            json.put("live_pairs", outcome.livePairs());
-            json.put("verification", verification == null ? null : verificationJson());
-            return json;
-        }
-
-        private Map<String, Object> verificationJson() {
-            List<Map<String, Object>> differences = verification.differences().stream()
-                    .limit(DIFFERENCES_SHOWN)
-                    .map(Report::json)
-                    .toList();
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("correct", verification.isCorrect());
-            json.put("regions_agree", verification.agree());
-            json.put("waited_ms", verification.waited().toMillis());
-            json.put("wrong_posts", verification.wrongByRegion());
-            json.put("differences", differences);
-            return json;
-        }
-
-        private static Map<String, Object> json(Verification.Difference difference) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("post", difference.post());
-            json.put("region", difference.region());
-            json.put("expected", difference.expected());
-            json.put("shown", difference.shown() < 0 ? null : difference.shown());
-            return json;
-        }
-
-        private void print(Output output) {
-            output.table(new Table("", "")
-                    .row("taps", played.taps())
-                    .row("time", Text.seconds(played.time()))
-                    .row("rate", Text.grouped(Math.round(played.rate())) + "/s")
-                    .row("retries", played.retries())
-                    .row("failovers", played.failovers())
-                    .row("users", trace.users())
-                    .row("posts", trace.posts().size())
-                    .row("pairs", outcome.pairs())
-                    .row("live pairs", outcome.livePairs()));
-            if (verification != null) {
-                output.line("");
-                printVerification(output);
-            }
-        }
-
-        private void printVerification(Output output) {
-            Table table = new Table("REGION", "POSTS", "CORRECT", "INCORRECT");
-            verification
-                    .wrongByRegion()
-                    .forEach((region, wrong) ->
-                            table.row(region, verification.posts(), verification.posts() - wrong, wrong));
-            output.table(table);
-            if (!verification.isCorrect()) {
-                output.line("");
-                Table differences = new Table("POST", "REGION", "EXPECTED", "ACTUAL");
-                verification.differences().stream()
-                        .limit(DIFFERENCES_SHOWN)
-                        .forEach(difference -> differences.row(
-                                difference.post(),
-                                difference.region(),
-                                difference.expected(),
-                                difference.shown() < 0 ? "-" : (Object) difference.shown()));
-                output.table(differences);
-            }
-            output.verdict(verification.isCorrect(), verdict());
-        }
-
-        private String verdict() {
-            String after = " (after " + Text.seconds(verification.waited()) + ")";
-            if (verification.isCorrect()) {
-                return "correct: every post in every region matches the file" + after;
-            }
-            String wrong = Text.count(verification.differences().size(), "difference") + " from the file" + after;
-            return verification.agree()
-                    ? "mismatch: the regions agree, but with " + wrong + "; were there likes on these posts before?"
-                    : "mismatch: the regions still differ, with " + wrong;
+        String totals() {
+            return String.format(
+                    Locale.ROOT,
+                    "taps %,d in %s (%,.0f/s), retries %,d, failovers %,d, users %,d, posts %,d, live pairs %,d",
+                    played.taps(),
+                    Text.seconds(played.time()),
+                    played.rate(),
+                    played.retries(),
+                    played.failovers(),
+                    users,
+                    posts,
+                    livePairs);
         }
     }
 }

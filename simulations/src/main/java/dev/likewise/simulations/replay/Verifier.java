@@ -1,5 +1,6 @@
 package dev.likewise.simulations.replay;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
@@ -135,16 +136,9 @@ final class Verifier {
                     regions, expected.size(), shown.stream().distinct().count() <= 1, differences, waited);
         }
 
+        @JsonProperty("correct")
         boolean isCorrect() {
             return differences.isEmpty();
-        }
-
-        /** How many posts are wrong in each region. */
-        Map<String, Long> wrongByRegion() {
-            Map<String, Long> wrong = new LinkedHashMap<>();
-            regions.forEach(region -> wrong.put(region, 0L));
-            differences.forEach(difference -> wrong.merge(difference.region(), 1L, Long::sum));
-            return wrong;
         }
     }
 }

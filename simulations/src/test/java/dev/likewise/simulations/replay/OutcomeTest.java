@@ -3,9 +3,12 @@ package dev.likewise.simulations.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.simulations.replay.Trace.Outcome;
+import dev.likewise.simulations.replay.Trace.RecordedTap;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -25,12 +28,12 @@ class OutcomeTest {
     void recordedTracesMatchTheirPublishedTotals() {
         Path file = Prerequisites.trace("polis-likes.csv");
 
-        Trace trace = Trace.read(file, false);
+        Trace trace = Trace.read(file);
         Outcome outcome = Outcome.of(trace);
 
-        assertThat(trace.taps()).isEqualTo(88_160);
-        assertThat(trace.users()).isEqualTo(4_839);
-        assertThat(trace.posts()).hasSize(1_288);
+        assertThat(trace.taps()).hasSize(88_160);
+        assertThat(outcome.users()).isEqualTo(4_839);
+        assertThat(outcome.likes()).hasSize(1_288);
         assertThat(outcome.pairs()).isEqualTo(87_148);
         assertThat(outcome.livePairs()).isEqualTo(87_120);
         assertThat(outcome.likes().values().stream().mapToLong(Long::longValue).sum())
@@ -39,11 +42,11 @@ class OutcomeTest {
 
     /** Taps written as {@code user post +} or {@code user post -}. */
     static Trace trace(String... taps) {
-        Trace trace = new Trace();
+        List<RecordedTap> recorded = new ArrayList<>();
         for (int i = 0; i < taps.length; i++) {
             String[] parts = taps[i].split(" ");
-            trace.add(i + 1, parts[0], parts[1], parts[2].equals("+"));
+            recorded.add(new RecordedTap(i + 1, i, parts[0], parts[1], parts[2].equals("+")));
         }
-        return trace;
+        return new Trace(recorded);
     }
 }

@@ -51,22 +51,12 @@ class ReplayCommandTest {
         JsonObject json = run.json();
         assertThat(json.members().keySet())
                 .containsExactly(
-                        "file",
-                        "spread",
-                        "seed",
-                        "taps",
-                        "retries",
-                        "failovers",
-                        "seconds",
-                        "taps_per_second",
-                        "users",
-                        "posts",
-                        "pairs",
-                        "live_pairs",
-                        "verification");
+                        "seed", "taps", "retries", "failovers", "time", "users", "posts", "live_pairs", "verification");
         assertThat(json.number("taps")).isEqualTo(400);
         assertThat(json.object("verification").flag("correct")).isTrue();
-        assertThat(json.object("verification").object("wrong_posts").toString()).isEqualTo("{\"us\":0,\"eu\":0}");
+        assertThat(json.object("verification").members())
+                .containsEntry("regions", List.of("us", "eu"))
+                .containsEntry("differences", List.of());
         assertThat(taps(us)).isNotEmpty();
         assertThat(taps(eu)).isNotEmpty();
     }
@@ -89,23 +79,14 @@ class ReplayCommandTest {
     }
 
     @Test
-    void tableShowsTheExpectedTotals() throws IOException {
+    void textShowsTheExpectedTotals() throws IOException {
         Path file = Files.writeString(
                 directory.resolve("t.csv"), "1,u1,p1,like\n2,u1,p1,like\n3,u2,p1,like\n4,u2,p1,unlike\n5,u2,p2,like\n");
 
         CommandRun run = replay(file, "--verify", "--seed", "7");
 
         assertThat(run.err()).isEqualTo("seed 7\n");
-        assertThat(run.lines())
-                .contains(
-                        "taps        5",
-                        "users       2",
-                        "posts       2",
-                        "pairs       3",
-                        "live pairs  2",
-                        "REGION  POSTS  CORRECT  INCORRECT",
-                        "us          2        2          0",
-                        "eu          2        2          0");
+        assertThat(run.lines().get(0)).startsWith("taps 5 in ").endsWith("users 2, posts 2, live pairs 2");
         assertThat(run.out()).contains("correct: every post in every region matches the file");
     }
 
@@ -170,7 +151,6 @@ class ReplayCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(run.lines())
                 .contains(
-                        "us          2        1          1",
                         "POST  REGION  EXPECTED  ACTUAL",
                         "p1    us             2       1",
                         "p1    eu             2       1");
@@ -215,10 +195,10 @@ class ReplayCommandTest {
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
             JsonObject verification = run.json().object("verification");
-            assertThat(verification.flag("regions_agree")).isFalse();
+            assertThat(verification.flag("agree")).isFalse();
             assertThat(verification.list("differences").get(0).toString())
                     .isEqualTo("{\"post\":\"p1\",\"region\":\"ap\",\"expected\":2,\"shown\":0}");
-            assertThat(verification.number("waited_ms")).isEqualTo(10_000);
+            assertThat(verification.decimal("waited")).isEqualTo(10.0);
         }
     }
 
@@ -300,7 +280,7 @@ class ReplayCommandTest {
         Path file = Files.writeString(directory.resolve("t.csv"), "1,u1,p1,like\n");
         us.close();
 
-        CommandRun run = CommandRun.of("replay", file.toString(), "--give-up", "20s", "--url", us.url());
+        CommandRun run = CommandRun.of("replay", file.toString(), "--url", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(run.err()).contains("line 1 was not accepted: could not reach " + us.url());
@@ -366,7 +346,7 @@ class ReplayCommandTest {
 
         CommandRun run = replay(file, "--rate", "20", "--json");
 
-        assertThat(Double.parseDouble(run.json().members().get("seconds").toString()))
+        assertThat(Double.parseDouble(run.json().members().get("time").toString()))
                 .isGreaterThanOrEqualTo(99 / 20.0);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.simulations.replay.Trace.RecordedTap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,24 +24,20 @@ class TraceReaderTest {
     void tapsKeepTheirOrderAndTheirLines() throws IOException {
         Trace trace = read("ts_ms,user,post,action\n5,u1,p1,like\n\n6,u2,p1,unlike\n");
 
-        assertThat(trace.taps()).isEqualTo(2);
-        assertThat(trace.user(trace.userOf(1))).isEqualTo("u2");
-        assertThat(trace.post(trace.postOf(1))).isEqualTo("p1");
-        assertThat(trace.isLike(0)).isTrue();
-        assertThat(trace.isLike(1)).isFalse();
-        assertThat(trace.lineOf(1)).isEqualTo(4);
+        assertThat(trace.taps())
+                .containsExactly(new RecordedTap(2, 5, "u1", "p1", true), new RecordedTap(4, 6, "u2", "p1", false));
     }
 
     @Test
     void theHeadingAndTheLastLineEndAreNotNeeded() throws IOException {
-        assertThat(read("5,u1,p1,like").taps()).isEqualTo(1);
+        assertThat(read("5,u1,p1,like").taps()).hasSize(1);
     }
 
     @Test
     void filesFromOtherSystemsAreFine() throws IOException {
         Trace trace = read("\uFEFFts_ms,user,post,action\r\n5,ü,p1,like\r\n");
 
-        assertThat(trace.user(0)).isEqualTo("ü");
+        assertThat(trace.taps().get(0).user()).isEqualTo("ü");
     }
 
     @ParameterizedTest
@@ -61,15 +58,8 @@ class TraceReaderTest {
     }
 
     @Test
-    void aDamagedIdIsRejectedUnlessIdsAreTrusted() throws IOException {
-        assertThatThrownBy(() -> read("1,NULL,p1,like\n")).hasMessageContainingAll("line 1: user", "--trust-ids");
-        assertThatThrownBy(() -> read("1,u1,7.0,like\n")).hasMessageContainingAll("line 1: post", "--trust-ids");
-        assertThat(Trace.read(directory.resolve("t.csv"), true).posts()).containsExactly("7.0");
-    }
-
-    @Test
     void tapsOfOneUserOnOnePostMustBeInTheOrderOfTheirTimes() throws IOException {
-        assertThat(read("2,u1,p1,like\n1,u2,p1,like\n").taps()).isEqualTo(2);
+        assertThat(read("2,u1,p1,like\n1,u2,p1,like\n").taps()).hasSize(2);
         assertThatThrownBy(() -> read("2,u1,p1,unlike\n1,u1,p1,like\n"))
                 .hasMessageContaining("line 2: ts_ms: earlier than line 1");
     }
@@ -81,14 +71,9 @@ class TraceReaderTest {
     }
 
     @Test
-    void aFileWithoutLinesIsNotReadIntoMemory() {
-        assertThatThrownBy(() -> read(new byte[1 << 20])).hasMessageContaining("line 1: longer than 4096 bytes");
-    }
-
-    @Test
     void emptyAndMissingFilesAreReported() {
         assertThatThrownBy(() -> read("ts_ms,user,post,action\n")).hasMessageContaining("holds no taps");
-        assertThatThrownBy(() -> Trace.read(directory.resolve("nowhere.csv"), false))
+        assertThatThrownBy(() -> Trace.read(directory.resolve("nowhere.csv")))
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("cannot read");
     }
@@ -104,7 +89,7 @@ class TraceReaderTest {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(256);
             }
             try {
-                assertThat(read(damaged).taps()).isPositive();
+                assertThat(read(damaged).taps()).isNotEmpty();
             } catch (Failure e) {
                 assertThat(e).as("seed %d", seed).hasMessageMatching("(?s).*(line \\d+: .*|holds no taps.*)");
             }
@@ -116,6 +101,6 @@ class TraceReaderTest {
     }
 
     private Trace read(byte[] bytes) throws IOException {
-        return Trace.read(Files.write(directory.resolve("t.csv"), bytes), false);
+        return Trace.read(Files.write(directory.resolve("t.csv"), bytes));
     }
 }

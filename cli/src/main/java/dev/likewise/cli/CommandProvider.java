@@ -1,11 +1,10 @@
 package dev.likewise.cli;
 
-import dev.likewise.cli.shell.Shell;
 import java.util.List;
 import picocli.CommandLine;
 
 /** Adds commands from another jar on the class path, where {@link java.util.ServiceLoader} finds it. */
 public interface CommandProvider {
-    /** Returns new instances of the commands that the help lists under "Test". */
-    List<CommandLine> testCommands(Shell shell);
+    /** Returns new instances of the commands that the help lists under "Test". Each is a {@code BaseCommand}. */
+    List<CommandLine> testCommands();
 }

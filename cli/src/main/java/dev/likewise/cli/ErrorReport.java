@@ -76,9 +76,8 @@ final class ErrorReport {
             trace(e, debug);
             return disk.get().exitCode();
         }
-        boolean withTrace = debug || line.getCommandSpec().findOption("--debug") == null;
-        print("a bug: " + e + "; please report it" + (withTrace ? "" : ", with what --debug adds to this command"));
-        trace(e, withTrace);
+        print("a bug: " + e + "; please report it" + (debug ? "" : ", with what --debug adds to this command"));
+        trace(e, debug);
         return ExitCode.BUG;
     }
 

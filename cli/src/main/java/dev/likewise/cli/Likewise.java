@@ -39,7 +39,6 @@ import dev.likewise.cli.local.VerifyBackupCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,14 +64,12 @@ public final class Likewise extends CommandGroup {
             description = "Print the version.")
     boolean version;
 
-    private Likewise(Shell shell) {
-        super(shell);
-    }
+    private Likewise() {}
 
     /** Builds the command tree, which can be executed once. */
     static CommandLine commandLine(Shell shell) {
-        Map<String, List<CommandLine>> sections = sections(shell);
-        CommandLine line = new CommandLine(new Likewise(shell));
+        Map<String, List<CommandLine>> sections = sections();
+        CommandLine line = new CommandLine(new Likewise());
         line.getCommandSpec().version(Version.Versions.current().line());
         sections.values().forEach(commands -> commands.forEach(line::addSubcommand));
         HelpLayout.apply(line)
@@ -80,103 +77,102 @@ public final class Likewise extends CommandGroup {
                 .usageMessage()
                 .sectionMap(Map.of(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> overview(help, sections)));
         boolean color = shell.outIsTerminal() && !shell.colorIsForbidden();
-        // The test tools print through picocli, and must show each result of a long run as it arrives.
-        return line.setOut(new PrintWriter(shell.out(), true))
+        return line.setOut(shell.out())
                 .setErr(shell.err())
                 .registerConverter(Duration.class, new DurationConverter())
                 .setColorScheme(CommandLine.Help.defaultColorScheme(
                         color ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
                 // Otherwise the id "@ann" would be replaced by the contents of the file "ann".
                 .setExpandAtFiles(false)
-                .setExecutionStrategy(Likewise::execute)
+                .setExecutionStrategy(parsed -> execute(parsed, shell))
                 .setParameterExceptionHandler(new ErrorReport(shell)::usageError)
                 .setExecutionExceptionHandler(new ErrorReport(shell)::failed);
     }
 
     /** Returns all commands by the section of the help that lists them. */
-    public static Map<String, List<CommandLine>> sections(Shell shell) {
+    public static Map<String, List<CommandLine>> sections() {
         Map<String, List<CommandLine>> sections = new LinkedHashMap<>();
         sections.put(
                 "Run",
                 List.of(
-                        command(new DevCommand(shell), "Run a local multi-region cluster for development"),
-                        command(new DemoCommand(shell), "Watch three regions converge after a network partition"),
-                        command(new NodeCommand(shell), "Run a node"),
-                        command(new GatewayCommand(shell), "Run a gateway in front of several cells")));
+                        command(new DevCommand(), "Run a local multi-region cluster for development"),
+                        command(new DemoCommand(), "Watch three regions converge after a network partition"),
+                        command(new NodeCommand(), "Run a node"),
+                        command(new GatewayCommand(), "Run a gateway in front of several cells")));
         sections.put(
                 "Use",
                 List.of(
-                        command(new TapCommand.Like(shell), "Like a post"),
-                        command(new TapCommand.Unlike(shell), "Remove a like"),
-                        command(new CountCommand(shell), "Show the like counts of posts"),
-                        command(new LikedCommand(shell), "Check whether a user likes posts"),
-                        command(new ListCommand.Likers(shell), "List the users who like a post"),
-                        command(new ListCommand.Likes(shell), "List the posts that a user likes")));
+                        command(new TapCommand.Like(), "Like a post"),
+                        command(new TapCommand.Unlike(), "Remove a like"),
+                        command(new CountCommand(), "Show the like counts of posts"),
+                        command(new LikedCommand(), "Check whether a user likes posts"),
+                        command(new ListCommand.Likers(), "List the users who like a post"),
+                        command(new ListCommand.Likes(), "List the posts that a user likes")));
         sections.put(
                 "Inspect",
                 List.of(
-                        command(new StatusCommand(shell), "Show the health of the cluster and the state of a node"),
-                        command(new VectorCommand(shell), "Show the PN-counter vector of a post, or compare nodes"),
-                        command(new ExplainCommand(shell), "Explain which tap decides whether a user likes a post")));
+                        command(new StatusCommand(), "Show the health of the cluster and the state of a node"),
+                        command(new VectorCommand(), "Show the PN-counter vector of a post, or compare nodes"),
+                        command(new ExplainCommand(), "Explain which tap decides whether a user likes a post")));
         sections.put(
                 "Stream",
                 List.of(
-                        command(new ChangesCommand(shell), "Print the change feed"),
-                        command(new NotifyCommand(shell), "Notify authors of new likes, by webhook"),
-                        command(new ArchiveCommand(shell), "Archive exports and changes to a directory or S3")));
+                        command(new ChangesCommand(), "Print the change feed"),
+                        command(new NotifyCommand(), "Notify authors of new likes, by webhook"),
+                        command(new ArchiveCommand(), "Archive exports and changes to a directory or S3")));
         sections.put(
                 "Data",
                 List.of(
-                        command(new ImportCommand(shell), "Import likes from a dump or an archive"),
-                        command(new ExportCommand(shell), "Export likes, comments and settings"),
-                        command(new EraseCommand(shell), "Erase users or posts in all regions"),
-                        command(new BackupCommand(shell), "Back up the store of a running node, or verify a backup")
-                                .addSubcommand(command(new VerifyBackupCommand(shell), "Check every file of a backup")),
-                        command(new RestoreCommand(shell), "Restore a backup into a data directory"),
-                        command(new SalvageCommand(shell), "List or remove quarantined stores")));
+                        command(new ImportCommand(), "Import likes from a dump or an archive"),
+                        command(new ExportCommand(), "Export likes, comments and settings"),
+                        command(new EraseCommand(), "Erase users or posts in all regions"),
+                        command(new BackupCommand(), "Back up the store of a running node, or verify a backup")
+                                .addSubcommand(command(new VerifyBackupCommand(), "Check every file of a backup")),
+                        command(new RestoreCommand(), "Restore a backup into a data directory"),
+                        command(new SalvageCommand(), "List or remove quarantined stores")));
         sections.put(
                 "Cluster",
                 List.of(
                         command(
-                                cluster(shell),
+                                cluster(),
                                 "Manage the replicas: members, peers, retire, join, accept-loss, audit, wait"),
-                        command(cells(shell), "Manage the cells: list, split, status, abort, recover, urls")));
-        sections.put("Test", testCommands(shell));
+                        command(cells(), "Manage the cells: list, split, status, abort, recover, urls")));
+        sections.put("Test", testCommands());
         sections.put(
                 "Other",
                 List.of(
-                        command(new TokenCommand(shell), "Sign a token for development"),
-                        command(new CompletionCommand(shell), "Print a completion script for bash or zsh"),
-                        command(new Version(shell), "Print the version")));
+                        command(new TokenCommand(), "Sign a token for development"),
+                        command(new CompletionCommand(), "Print a completion script for bash or zsh"),
+                        command(new Version(), "Print the version")));
         return sections;
     }
 
-    private static CommandLine cluster(Shell shell) {
-        return new CommandLine(new ClusterGroup(shell))
-                .addSubcommand(command(new MembersCommand(shell), "List the current and former cluster members"))
-                .addSubcommand(command(new PeersCommand(shell), "Show a node's links and replication lag"))
-                .addSubcommand(command(new RetireCommand(shell), "Remove a replica permanently"))
-                .addSubcommand(command(new RebootstrapCommand.Join(shell), "Merge a node into another cluster"))
+    private static CommandLine cluster() {
+        return new CommandLine(new ClusterGroup())
+                .addSubcommand(command(new MembersCommand(), "List the current and former cluster members"))
+                .addSubcommand(command(new PeersCommand(), "Show a node's links and replication lag"))
+                .addSubcommand(command(new RetireCommand(), "Remove a replica permanently"))
+                .addSubcommand(command(new RebootstrapCommand.Join(), "Merge a node into another cluster"))
                 .addSubcommand(
-                        command(new RebootstrapCommand.AcceptLoss(shell), "Continue with what a damaged node can read"))
-                .addSubcommand(command(new AuditCommand(shell), "Verify stored data, or confirm an erasure"))
-                .addSubcommand(command(new WaitCommand(shell), "Wait until nodes have converged"));
+                        command(new RebootstrapCommand.AcceptLoss(), "Continue with what a damaged node can read"))
+                .addSubcommand(command(new AuditCommand(), "Verify stored data, or confirm an erasure"))
+                .addSubcommand(command(new WaitCommand(), "Wait until nodes have converged"));
     }
 
-    private static CommandLine cells(Shell shell) {
-        return new CommandLine(new CellsGroup(shell))
-                .addSubcommand(command(new CellsCommand(shell), "Show the cell map"))
-                .addSubcommand(command(new SplitCommand.StartSplit(shell), "Move half of a cell's users to a new cell"))
-                .addSubcommand(command(new SplitCommand.Status(shell), "Show the progress of a split"))
-                .addSubcommand(command(new SplitCommand.Abort(shell), "Abort a split"))
-                .addSubcommand(command(new SplitCommand.Recover(shell), "Replace a lost cell"))
-                .addSubcommand(command(new CellsCommand.Urls(shell), "Replace the URLs of a cell"));
+    private static CommandLine cells() {
+        return new CommandLine(new CellsGroup())
+                .addSubcommand(command(new CellsCommand(), "Show the cell map"))
+                .addSubcommand(command(new SplitCommand.StartSplit(), "Move half of a cell's users to a new cell"))
+                .addSubcommand(command(new SplitCommand.Status(), "Show the progress of a split"))
+                .addSubcommand(command(new SplitCommand.Abort(), "Abort a split"))
+                .addSubcommand(command(new SplitCommand.Recover(), "Replace a lost cell"))
+                .addSubcommand(command(new CellsCommand.Urls(), "Replace the URLs of a cell"));
     }
 
-    private static List<CommandLine> testCommands(Shell shell) {
+    private static List<CommandLine> testCommands() {
         List<CommandLine> commands = new ArrayList<>();
-        ServiceLoader.load(CommandProvider.class).forEach(provider -> commands.addAll(provider.testCommands(shell)));
-        commands.add(command(new FaultCommand(shell), "Inject a network fault into a link, or heal it"));
+        ServiceLoader.load(CommandProvider.class).forEach(provider -> commands.addAll(provider.testCommands()));
+        commands.add(command(new FaultCommand(), "Inject a network fault into a link, or heal it"));
         return commands;
     }
 
@@ -207,7 +203,7 @@ public final class Likewise extends CommandGroup {
      * Runs the last command on the line. Options that the parser assigned to a parent command are rejected, because the
      * subcommand would silently ignore them.
      */
-    private static int execute(ParseResult parsed) {
+    private static int execute(ParseResult parsed, Shell shell) {
         Integer help = CommandLine.executeHelpRequest(parsed);
         if (help != null) {
             return help;
@@ -220,6 +216,8 @@ public final class Likewise extends CommandGroup {
                         outer.matchedOptions().get(0).longestName() + " must come after '" + inner.name() + "'");
             }
         }
+        parsed.asCommandLineList()
+                .forEach(line -> line.<BaseCommand>getCommand().setShell(shell));
         return new CommandLine.RunLast().execute(parsed);
     }
 
@@ -227,23 +225,13 @@ public final class Likewise extends CommandGroup {
             name = "cluster",
             description = "Inspects and manages the replicas of a cluster through a node's admin port.",
             footer = {"", "Examples:", "  likewise cluster members", "  likewise cluster audit"})
-    private static final class ClusterGroup extends CommandGroup {
-
-        ClusterGroup(Shell shell) {
-            super(shell);
-        }
-    }
+    private static final class ClusterGroup extends CommandGroup {}
 
     @Command(
             name = "cells",
             description = "Inspects and splits the cells among which the users are sharded.",
             footer = {"", "Examples:", "  likewise cells list --admin a-eu:7080"})
-    private static final class CellsGroup extends CommandGroup {
-
-        CellsGroup(Shell shell) {
-            super(shell);
-        }
-    }
+    private static final class CellsGroup extends CommandGroup {}
 
     /** {@code likewise version}. */
     @Command(
@@ -264,10 +252,6 @@ public final class Likewise extends CommandGroup {
             String line() {
                 return "likewise " + version + ", Java " + java;
             }
-        }
-
-        Version(Shell shell) {
-            super(shell);
         }
 
         @Override

@@ -56,7 +56,9 @@ class ErrorReportTest {
                 false,
                 new SkippingTime(),
                 new TestStop());
-        return new CommandLine(new Thrower(shell, thrown))
+        Thrower command = new Thrower(thrown);
+        command.setShell(shell);
+        return new CommandLine(command)
                 .setExecutionExceptionHandler(new ErrorReport(shell)::failed)
                 .execute(arguments);
     }
@@ -65,8 +67,7 @@ class ErrorReportTest {
     static final class Thrower extends BaseCommand {
         private final RuntimeException thrown;
 
-        Thrower(Shell shell, RuntimeException thrown) {
-            super(shell);
+        Thrower(RuntimeException thrown) {
             this.thrown = thrown;
         }
 

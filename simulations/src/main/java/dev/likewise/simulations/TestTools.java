@@ -3,7 +3,6 @@ package dev.likewise.simulations;
 import static dev.likewise.cli.Likewise.command;
 
 import dev.likewise.cli.CommandProvider;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.simulations.bench.BenchCommand;
 import dev.likewise.simulations.chaos.ChaosCommand;
 import dev.likewise.simulations.replay.ReplayCommand;
@@ -14,11 +13,11 @@ import picocli.CommandLine;
 /** The commands that this module adds to {@code likewise} in a checkout. Packages do not contain them. */
 public final class TestTools implements CommandProvider {
     @Override
-    public List<CommandLine> testCommands(Shell shell) {
+    public List<CommandLine> testCommands() {
         return List.of(
                 command(new SimCommand(), "Simulate clusters deterministically and check invariants"),
                 command(new ChaosCommand(), "Inject faults into real processes and check the history"),
                 command(new BenchCommand(), "Benchmark nodes against Redis and PostgreSQL"),
-                command(new ReplayCommand(shell), "Replay recorded taps and verify the counts"));
+                command(new ReplayCommand(), "Replay recorded taps and verify the counts"));
     }
 }

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import dev.likewise.cli.Likewise;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.CommandGroup;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.testkit.GeneratedDocs;
 import java.io.IOException;
 import java.lang.reflect.Member;
@@ -75,7 +74,7 @@ class CliReferenceTest {
 
     /** Returns the commands that can be run, by the section of the help that lists them. */
     private static Map<String, List<CommandSpec>> sections() {
-        Map<String, List<CommandLine>> listed = Likewise.sections(Shell.ofProcess());
+        Map<String, List<CommandLine>> listed = Likewise.sections();
         Map<String, List<CommandSpec>> sections = new LinkedHashMap<>();
         listed.forEach((title, commands) -> sections.put(
                 title,

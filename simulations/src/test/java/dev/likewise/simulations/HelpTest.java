@@ -45,7 +45,7 @@ class HelpTest {
     }
 
     @Test
-    void usageErrorIsOneLineThatPointsToTheHelp() {
+    void usageErrorIsOneLineWithARemedy() {
         assertThat(run("sim", "--seed", "x")).isEqualTo(2);
         assertThat(run("sim", "--sedes", "3")).isEqualTo(2);
         assertThat(run("sim", "--seeds", "0")).isEqualTo(2);
@@ -54,8 +54,8 @@ class HelpTest {
         assertThat(err).hasToString("""
                 likewise: --seed: 'x' (expected: a whole number): see 'likewise sim --help'
                 likewise: sim has no option '--sedes': did you mean '--seed'? See 'likewise sim --help'
-                likewise: --seeds: 0 (expected: 1 or more): see 'likewise sim --help'
-                likewise: --faults: quake (expected: all, or one of partition,one-way,ring,isolate,loss,delay,kill,pause,restart,skew,jump,disk-full,fsync,power-loss,corrupt,lost-disk): see 'likewise chaos --help'
+                likewise: --seeds: 0 (expected: 1 or more)
+                likewise: --faults: quake (expected: all, or one of partition,one-way,ring,isolate,loss,delay,kill,pause,restart,skew,jump,disk-full,fsync,power-loss,corrupt,lost-disk)
                 """);
     }
 }

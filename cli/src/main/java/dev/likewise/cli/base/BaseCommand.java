@@ -11,7 +11,8 @@ import picocli.CommandLine.Spec;
 
 /** The base class of all commands, with their common options. An instance runs once. */
 public abstract class BaseCommand implements Callable<Integer> {
-    protected final Shell shell;
+    /** Like the options, this is set before the command runs. */
+    protected Shell shell;
 
     @Spec
     protected CommandSpec spec;
@@ -38,7 +39,7 @@ public abstract class BaseCommand implements Callable<Integer> {
             description = "Show this help and exit.")
     boolean help;
 
-    protected BaseCommand(Shell shell) {
+    public final void setShell(Shell shell) {
         this.shell = shell;
     }
 

@@ -3,7 +3,6 @@ package dev.likewise.cli.base;
 import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.Ids;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -41,10 +40,6 @@ public abstract class ClientCommand extends BaseCommand {
     Duration timeout;
 
     private final List<Runnable> closers = new ArrayList<>();
-
-    protected ClientCommand(Shell shell) {
-        super(shell);
-    }
 
     /** Returns the command that declares a mixin. */
     static ClientCommand of(CommandSpec mixee) {

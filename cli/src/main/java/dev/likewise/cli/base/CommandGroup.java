@@ -1,17 +1,12 @@
 package dev.likewise.cli.base;
 
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 
 /** A command that only holds subcommands, such as {@code likewise cluster}. */
 @Command(synopsisSubcommandLabel = "COMMAND", commandListHeading = "%nCommands:%n")
 public abstract class CommandGroup extends BaseCommand {
-
-    protected CommandGroup(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected final int run(Output output) {

@@ -7,7 +7,6 @@ import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.Audit;
@@ -68,10 +67,6 @@ public final class AuditCommand extends ClientCommand {
 
     @Mixin
     AdminOptions admins;
-
-    public AuditCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

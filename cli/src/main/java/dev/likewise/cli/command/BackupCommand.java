@@ -7,7 +7,6 @@ import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.Backup;
 import dev.likewise.client.AdminClient;
@@ -48,10 +47,6 @@ public final class BackupCommand extends ClientCommand {
 
     @Mixin
     AdminOptions admins;
-
-    public BackupCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

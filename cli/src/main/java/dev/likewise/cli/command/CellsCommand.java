@@ -5,7 +5,6 @@ import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.client.Admin.Cells;
 import dev.likewise.client.AdminClient;
@@ -31,10 +30,6 @@ import picocli.CommandLine.Parameters;
 public final class CellsCommand extends ClientCommand {
     @Mixin
     AdminOptions admins;
-
-    public CellsCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {
@@ -86,10 +81,6 @@ public final class CellsCommand extends ClientCommand {
 
         @Mixin
         AdminOptions admins;
-
-        public Urls(Shell shell) {
-            super(shell);
-        }
 
         @Override
         protected int run(Output output) {

@@ -8,7 +8,6 @@ import dev.likewise.cli.shell.CommandJson;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.client.ChangeFeed;
 import dev.likewise.client.ChangeFeed.FeedPage;
 import dev.likewise.client.NodeClient;
@@ -76,10 +75,6 @@ public final class ChangesCommand extends ClientCommand {
 
     private boolean isUnavailable;
     private boolean isWrongCluster;
-
-    public ChangesCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -4,7 +4,6 @@ import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -34,10 +33,6 @@ public final class CompletionCommand extends BaseCommand {
 
     @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
     String name;
-
-    public CompletionCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -78,10 +78,6 @@ public final class CountCommand extends ClientCommand {
 
     private record Counts(Map<String, Object> posts, Instant asOf, List<String> behind) {}
 
-    public CountCommand(Shell shell) {
-        super(shell);
-    }
-
     @Override
     protected int run(Output output) {
         List<String> names = checkPosts(posts);

@@ -77,10 +77,6 @@ public final class EraseCommand extends ClientCommand {
     @Mixin
     AdminOptions admins;
 
-    public EraseCommand(Shell shell) {
-        super(shell);
-    }
-
     /** Returns what to erase, without duplicates. The list is never empty. */
     private List<String> ids() {
         if (Stream.of("--user", "--post", "--users").filter(this::isGiven).count() != 1) {

@@ -8,7 +8,6 @@ import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.NodeClient;
@@ -55,10 +54,6 @@ public final class ExplainCommand extends ClientCommand {
 
     @Mixin
     TokenOption identity;
-
-    public ExplainCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -122,10 +122,6 @@ public final class ExportCommand extends ClientCommand {
     /** An upper bound, because two pages can encounter the same unreadable row. */
     private long skipped;
 
-    public ExportCommand(Shell shell) {
-        super(shell);
-    }
-
     @Override
     protected int run(Output output) {
         if (isToFile() && Files.exists(file) && !(force && Files.isRegularFile(file))) {

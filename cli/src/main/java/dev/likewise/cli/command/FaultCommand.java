@@ -6,7 +6,6 @@ import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.LinkFault;
 import dev.likewise.client.AdminClient;
@@ -61,10 +60,6 @@ public final class FaultCommand extends ClientCommand {
 
     @Mixin
     AdminOptions admins;
-
-    public FaultCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -17,7 +17,6 @@ import dev.likewise.cli.dump.Dump;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.NodeStatus;
 import dev.likewise.client.AdminClient;
@@ -137,10 +136,6 @@ public final class ImportCommand extends ClientCommand {
 
     private long rejectedSeen;
     private long malformedInArchive;
-
-    public ImportCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -6,7 +6,6 @@ import dev.likewise.cli.base.UserOptions;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.client.NodeResponse;
 import dev.likewise.client.PostLikes;
@@ -31,10 +30,6 @@ public final class LikedCommand extends ClientCommand {
 
     @Mixin
     UserOptions identity;
-
-    public LikedCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

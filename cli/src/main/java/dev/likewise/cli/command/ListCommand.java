@@ -7,7 +7,6 @@ import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Listing;
@@ -53,8 +52,7 @@ public abstract class ListCommand extends ClientCommand {
      * @param list the name of the list in JSON
      * @param name the name of an entry's id in JSON
      */
-    ListCommand(Shell shell, String list, String name) {
-        super(shell);
+    ListCommand(String list, String name) {
         this.list = list;
         this.name = name;
     }
@@ -75,8 +73,8 @@ public abstract class ListCommand extends ClientCommand {
         @Parameters(paramLabel = "POST", description = "The post.")
         String post;
 
-        public Likers(Shell shell) {
-            super(shell, "likers", "user");
+        public Likers() {
+            super("likers", "user");
         }
 
         @Override
@@ -103,8 +101,8 @@ public abstract class ListCommand extends ClientCommand {
                 "  likewise likes --user u1 --limit 10 --json"
             })
     public static final class Likes extends ListCommand {
-        public Likes(Shell shell) {
-            super(shell, "likes", "post");
+        public Likes() {
+            super("likes", "post");
         }
 
         @Override

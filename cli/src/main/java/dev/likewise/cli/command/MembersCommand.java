@@ -5,7 +5,6 @@ import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.client.Admin.Member;
 import dev.likewise.client.Admin.Peer;
@@ -30,10 +29,6 @@ import picocli.CommandLine.Mixin;
 public final class MembersCommand extends ClientCommand {
     @Mixin
     AdminOptions admins;
-
-    public MembersCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

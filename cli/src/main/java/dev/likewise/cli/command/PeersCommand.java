@@ -4,7 +4,6 @@ import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.Peer;
@@ -32,10 +31,6 @@ public final class PeersCommand extends ClientCommand {
 
     @Mixin
     AdminOptions admins;
-
-    public PeersCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -6,7 +6,6 @@ import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.client.AdminClient;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -25,8 +24,7 @@ public abstract class RebootstrapCommand extends ClientCommand {
     private final String field;
 
     /** @param field the name of the node's response in the JSON output */
-    RebootstrapCommand(Shell shell, String field) {
-        super(shell);
+    RebootstrapCommand(String field) {
         this.field = field;
     }
 
@@ -80,8 +78,8 @@ public abstract class RebootstrapCommand extends ClientCommand {
                 description = "Join even if that can bring back likes that only this node's side has removed.")
         boolean force;
 
-        public Join(Shell shell) {
-            super(shell, "donor");
+        public Join() {
+            super("donor");
         }
 
         @Override
@@ -122,8 +120,8 @@ public abstract class RebootstrapCommand extends ClientCommand {
                         "Proceed even if a member is unreachable, or another node already continues with the data.")
         boolean force;
 
-        public AcceptLoss(Shell shell) {
-            super(shell, "previous_cluster_id");
+        public AcceptLoss() {
+            super("previous_cluster_id");
         }
 
         @Override

@@ -7,7 +7,6 @@ import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.client.Admin.Member;
 import dev.likewise.client.Admin.Retirement;
 import dev.likewise.client.AdminClient;
@@ -41,10 +40,6 @@ public final class RetireCommand extends ClientCommand {
 
     @Mixin
     AdminOptions admins;
-
-    public RetireCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

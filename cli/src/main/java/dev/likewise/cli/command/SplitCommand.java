@@ -8,7 +8,6 @@ import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.Cells;
 import dev.likewise.client.Admin.SavedWrites;
@@ -38,10 +37,6 @@ public abstract class SplitCommand extends ClientCommand {
     AdminOptions admins;
 
     private String lastProgress = "";
-
-    SplitCommand(Shell shell) {
-        super(shell);
-    }
 
     private static String describe(Split progress) {
         if (!progress.isRunning()) {
@@ -146,10 +141,6 @@ public abstract class SplitCommand extends ClientCommand {
         @Mixin
         Confirmation confirmation;
 
-        public StartSplit(Shell shell) {
-            super(shell);
-        }
-
         @Override
         protected int run(Output output) {
             AdminClient node = admins.onlyClient(ONE_NODE);
@@ -249,10 +240,6 @@ public abstract class SplitCommand extends ClientCommand {
                     + " separated, or after --timeout (default: 1h).",
             footer = {"", "Examples:", "  likewise cells abort --admin a-eu:7080"})
     public static final class Abort extends SplitCommand {
-        public Abort(Shell shell) {
-            super(shell);
-        }
-
         @Override
         protected int run(Output output) {
             AdminClient node = admins.onlyClient(ONE_NODE);
@@ -288,10 +275,6 @@ public abstract class SplitCommand extends ClientCommand {
 
         @Mixin
         Confirmation confirmation;
-
-        public Recover(Shell shell) {
-            super(shell);
-        }
 
         @Override
         protected int run(Output output) {
@@ -342,10 +325,6 @@ public abstract class SplitCommand extends ClientCommand {
             description = "Shows the progress of the split of a node's cell, and what it is waiting for.",
             footer = {"", "Examples:", "  likewise cells status --admin b-us:7080"})
     public static final class Status extends SplitCommand {
-        public Status(Shell shell) {
-            super(shell);
-        }
-
         @Override
         protected int run(Output output) {
             Split progress =

@@ -8,7 +8,6 @@ import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.AuditSummary;
@@ -157,10 +156,6 @@ public final class StatusCommand extends ClientCommand {
 
     @Mixin
     AdminOptions admins;
-
-    public StatusCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -6,7 +6,6 @@ import dev.likewise.cli.base.UserOptions;
 import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Durability;
 import dev.likewise.client.NodeClient;
@@ -30,10 +29,6 @@ public abstract class TapCommand extends ClientCommand {
     @Mixin
     UserOptions identity;
 
-    private TapCommand(Shell shell) {
-        super(shell);
-    }
-
     /** {@code likewise like}. */
     @Command(
             name = "like",
@@ -52,10 +47,6 @@ public abstract class TapCommand extends ClientCommand {
                 paramLabel = "REACTION",
                 description = "One of the nodes' reactions. It replaces the user's earlier one.")
         String reaction;
-
-        public Like(Shell shell) {
-            super(shell);
-        }
 
         @Override
         NodeResponse<TapResult> send(NodeClient node) {
@@ -80,10 +71,6 @@ public abstract class TapCommand extends ClientCommand {
     public static final class Unlike extends TapCommand {
         @Option(names = "--strict", description = "Exit with status 4 if the user does not like the post.")
         boolean strict;
-
-        public Unlike(Shell shell) {
-            super(shell);
-        }
 
         @Override
         NodeResponse<TapResult> send(NodeClient node) {

@@ -8,7 +8,6 @@ import dev.likewise.cli.command.VectorComparison.Agreement;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.NodeClient;
@@ -85,10 +84,6 @@ public final class VectorCommand extends ClientCommand {
 
     private final Set<URI> unreachable = new HashSet<>();
     private String post;
-
-    public VectorCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -11,7 +11,6 @@ import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.Digests;
@@ -49,10 +48,6 @@ public final class WaitCommand extends ClientCommand {
 
     @Mixin
     AdminOptions admins;
-
-    public WaitCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -8,7 +8,6 @@ import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.common.HostPort;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -38,10 +37,6 @@ public abstract class ConsumerCommand extends ClientCommand {
 
     @Mixin
     TokenOption identity;
-
-    protected ConsumerCommand(Shell shell) {
-        super(shell);
-    }
 
     /** Runs the follower with a consumer, and returns when the follower is stopped. */
     protected abstract void consume(Follower follower, MeterRegistry meters);

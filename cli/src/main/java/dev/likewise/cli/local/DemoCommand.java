@@ -9,7 +9,6 @@ import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.cli.shell.Time;
@@ -40,10 +39,6 @@ public final class DemoCommand extends BaseCommand {
 
     /** The minimum duration of each of the four acts, so that a reader can follow. */
     private static final Duration ACT = Duration.ofMillis(4_500);
-
-    public DemoCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

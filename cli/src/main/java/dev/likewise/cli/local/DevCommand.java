@@ -149,10 +149,6 @@ public final class DevCommand extends BaseCommand {
                     "Change a node setting on every node, and on the gateways if they have it too. May be repeated.")
     Map<String, String> settings = new LinkedHashMap<>();
 
-    public DevCommand(Shell shell) {
-        super(shell);
-    }
-
     @Override
     protected int run(Output output) {
         check();

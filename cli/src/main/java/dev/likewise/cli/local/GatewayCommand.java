@@ -4,7 +4,6 @@ import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Preflight;
@@ -60,10 +59,6 @@ public final class GatewayCommand extends BaseCommand {
 
     @Unmatched
     List<String> settings = new ArrayList<>();
-
-    public GatewayCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -72,10 +72,6 @@ public final class NodeCommand extends BaseCommand {
     @Unmatched
     List<String> settings = new ArrayList<>();
 
-    public NodeCommand(Shell shell) {
-        super(shell);
-    }
-
     @Override
     protected int run(Output output) {
         rejectUnless(!check, "with --check", "--print-config");

@@ -5,7 +5,6 @@ import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.node.runtime.disk.Restore;
@@ -70,10 +69,6 @@ public final class RestoreCommand extends BaseCommand {
 
     @Mixin
     Confirmation confirmation;
-
-    public RestoreCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

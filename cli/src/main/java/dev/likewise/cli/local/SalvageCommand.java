@@ -5,7 +5,6 @@ import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.ReplicaId;
@@ -47,10 +46,6 @@ public final class SalvageCommand extends BaseCommand {
 
     @Mixin
     Confirmation confirmation;
-
-    public SalvageCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

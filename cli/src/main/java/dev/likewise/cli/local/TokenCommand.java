@@ -4,7 +4,6 @@ import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.node.http.auth.DevelopmentToken;
 import dev.likewise.node.http.auth.KeyFileException;
 import java.nio.file.Path;
@@ -54,10 +53,6 @@ public final class TokenCommand extends BaseCommand {
 
     @Option(names = "--audience", paramLabel = "NAME", description = "The audience, for nodes with a jwt-audience.")
     String audience;
-
-    public TokenCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -3,7 +3,6 @@ package dev.likewise.cli.local;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.runtime.disk.BackupFiles;
 import java.nio.file.Path;
@@ -27,10 +26,6 @@ import picocli.CommandLine.Parameters;
 public final class VerifyBackupCommand extends BaseCommand {
     @Parameters(paramLabel = "DIR", description = "The directory of a backup or of a quarantined store.")
     Path dir;
-
-    public VerifyBackupCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

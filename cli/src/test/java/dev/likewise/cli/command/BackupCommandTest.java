@@ -130,7 +130,8 @@ class BackupCommandTest {
     @Test
     void timeoutReportsThatTheBackupContinues() {
         slow = true;
-        BackupCommand command = new BackupCommand(Shell.ofProcess());
+        BackupCommand command = new BackupCommand();
+        command.setShell(Shell.ofProcess());
         new CommandLine(command)
                 .registerConverter(Duration.class, Duration::parse)
                 .parseArgs("us-7", "--timeout=PT0.05S");

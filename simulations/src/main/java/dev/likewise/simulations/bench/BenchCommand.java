@@ -3,9 +3,10 @@ package dev.likewise.simulations.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -18,15 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code likewise bench}. */
 @Command(
@@ -36,7 +33,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Starts nodes and the systems to compare them with on this machine, and measures them in turns. Prints each workload's"
                     + " results when it is done. The nodes get LIKEWISE_JAVA_OPTS. Exits with status 1 if a server's counts"
-                    + " differ from the taps that it acknowledged, and 70 if a workload could not run."
+                    + " differ from the taps that it acknowledged, and 70 if a workload could not run. With --json, each result is one"
+                    + " object with all rounds and all ratios."
         },
         footer = {
             "",
@@ -49,7 +47,7 @@ import picocli.CommandLine.Spec;
             "  likewise bench all --soak 60s --likes 1000000",
             "  likewise bench --list"
         })
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand extends BaseCommand {
     private static final String ALL = "all";
     private static final int MISCOUNTED = 1;
     private static final int FAILED = 70;
@@ -61,9 +59,6 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Mixin
     private BenchOptions options = new BenchOptions();
-
-    @Option(names = "--json", description = "Print one JSON object per workload, with all rounds and all ratios.")
-    private boolean json;
 
     @Option(
             names = "--chart",
@@ -80,52 +75,38 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--list", description = "List the workloads.")
     private boolean list;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help and exit.")
-    boolean help;
-
-    @Spec
-    private CommandSpec spec;
-
     private final ObjectMapper mapper = new ObjectMapper();
     private final List<Result> results = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    protected int run(Output output) {
         try {
-            return execute();
+            return execute(output);
         } catch (IOException e) {
             throw new Failure(FAILED, e.getMessage(), e);
         }
     }
 
-    private int execute() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+    private int execute(Output output) throws IOException {
         if (list) {
-            Arrays.stream(Workload.values()).forEach(one -> out.printf("%-22s %s%n", one.label(), one.description()));
+            Arrays.stream(Workload.values())
+                    .forEach(one -> output.line("%-22s %s".formatted(one.label(), one.description())));
             return 0;
         }
-        Deque<Workload> waiting;
-        try {
-            waiting = new ArrayDeque<>(chosen());
-            options.check();
-            checkChart();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-        }
+        Deque<Workload> waiting = new ArrayDeque<>(chosen());
+        options.check();
+        checkChart();
         if (saved != null) {
             Files.writeString(chart, chartOfSavedResults());
             return 0;
         }
-        if (!json) {
-            out.println(
+        if (!output.isJson()) {
+            output.line(
                     options.describe().entrySet().stream().map(Object::toString).collect(Collectors.joining(", ")));
         }
         int exitCode = 0;
         while (!waiting.isEmpty()) {
-            exitCode = Math.max(exitCode, runOnSharedServers(waiting, out));
+            exitCode = Math.max(exitCode, runOnSharedServers(waiting, output));
         }
         if (chart != null) {
             List<JsonNode> trees = results.stream()
@@ -135,9 +116,7 @@ public final class BenchCommand implements Callable<Integer> {
             if (svg.isPresent()) {
                 Files.writeString(chart, svg.get());
             } else {
-                spec.commandLine()
-                        .getErr()
-                        .println("likewise: " + chart + " was not written: no result has a throughput");
+                output.warning(chart + " was not written: no result has a throughput");
             }
         }
         return exitCode;
@@ -147,20 +126,20 @@ public final class BenchCommand implements Callable<Integer> {
         String invalid =
                 "--results: " + saved + " (expected: a file with the output of --json, including a throughput)";
         try (MappingIterator<JsonNode> lines = mapper.readerFor(JsonNode.class).readValues(saved.toFile())) {
-            return Chart.svg(lines.readAll()).orElseThrow(() -> new ParameterException(spec.commandLine(), invalid));
+            return Chart.svg(lines.readAll()).orElseThrow(() -> Failure.usage(invalid));
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), invalid, e);
+            throw Failure.usage(invalid, e);
         }
     }
 
     private void checkChart() {
         if (saved != null && (chart == null || !names.isEmpty())) {
-            throw new IllegalArgumentException("--results needs --chart, and no workload");
+            throw Failure.usage("--results needs --chart, and no workload");
         }
         if (chart != null
                 && (Files.isDirectory(chart)
                         || !Files.isWritable(chart.toAbsolutePath().getParent()))) {
-            throw new IllegalArgumentException("--chart: " + chart + " (expected: a file in a writable directory)");
+            throw Failure.usage("--chart: " + chart + " (expected: a file in a writable directory)");
         }
     }
 
@@ -170,7 +149,7 @@ public final class BenchCommand implements Callable<Integer> {
         Set<Workload> chosen = EnumSet.noneOf(Workload.class);
         for (String name : names.isEmpty() ? List.of(Workload.SIGNED_IN.label()) : names) {
             if (!name.equals(ALL) && !known.containsKey(name)) {
-                throw new IllegalArgumentException(
+                throw Failure.usage(
                         "workload: " + name + " (expected: all, or some of " + String.join(" ", known.keySet()) + ")");
             }
             chosen.addAll(name.equals(ALL) ? known.values() : List.of(known.get(name)));
@@ -182,18 +161,17 @@ public final class BenchCommand implements Callable<Integer> {
      * Runs the next workloads that share servers. A failure closes the servers, so the remaining workloads get new
      * ones.
      */
-    private int runOnSharedServers(Deque<Workload> waiting, PrintWriter out) throws IOException {
+    private int runOnSharedServers(Deque<Workload> waiting, Output output) throws IOException {
         Workload first = waiting.element();
         int exitCode = 0;
-        try (Testbed testbed =
-                new Testbed(options, message -> spec.commandLine().getErr().println("likewise: " + message))) {
+        try (Testbed testbed = new Testbed(options, output::warning)) {
             while (!waiting.isEmpty() && waiting.element().sharesServersWith(first)) {
                 Workload workload = waiting.remove();
                 testbed.log("running " + workload.label());
                 try {
                     for (Result result : Workloads.run(workload, testbed, options)) {
                         results.add(result);
-                        print(result, out);
+                        print(result, output);
                         exitCode = result.countsAreCorrect() ? exitCode : MISCOUNTED;
                     }
                 } catch (IOException | RuntimeException e) {
@@ -206,13 +184,13 @@ public final class BenchCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private void print(Result result, PrintWriter out) throws IOException {
-        if (json) {
+    private void print(Result result, Output output) throws IOException {
+        if (output.isJson()) {
             Map<String, Object> members = result.json();
             members.put("settings", options.describe());
-            out.println(mapper.writeValueAsString(members));
+            output.line(mapper.writeValueAsString(members));
         } else {
-            result.lines().forEach(out::println);
+            result.lines().forEach(output::line);
         }
     }
 }

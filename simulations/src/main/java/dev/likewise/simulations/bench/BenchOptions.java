@@ -1,6 +1,7 @@
 package dev.likewise.simulations.bench;
 
 import dev.likewise.cli.base.DurationConverter;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.simulations.process.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -136,7 +137,7 @@ final class BenchOptions {
         return warmUp.toMillis() / 1e3;
     }
 
-    /** Throws {@link IllegalArgumentException} with a message for the user if the options are invalid. */
+    /** Throws {@link Failure} if the options are invalid. */
     void check() throws IOException {
         requireDuration("--turn", turn, SHORTEST_RUN);
         requireDuration("--soak", soak, SHORTEST_RUN);
@@ -167,9 +168,7 @@ final class BenchOptions {
                     require(
                             Postgres.programs().isPresent(),
                             "--with: postgres needs initdb, postgres and psql (Debian's package postgresql)");
-                default ->
-                    throw new IllegalArgumentException(
-                            "--with: " + peer + " (expected: haproxy, redis, kvrocks or postgres)");
+                default -> throw Failure.usage("--with: " + peer + " (expected: haproxy, redis, kvrocks or postgres)");
             }
         }
     }
@@ -197,7 +196,7 @@ final class BenchOptions {
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new IllegalArgumentException(message);
+            throw Failure.usage(message);
         }
     }
 

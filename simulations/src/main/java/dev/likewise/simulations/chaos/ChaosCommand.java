@@ -1,8 +1,10 @@
 package dev.likewise.simulations.chaos;
 
+import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.DurationConverter;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.simulations.chaos.ProcessSite.Tool;
@@ -15,7 +17,6 @@ import dev.likewise.simulations.chaos.check.IndexedHistory;
 import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.simulations.chaos.check.Verdict;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,10 +40,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code likewise chaos}. */
 @Command(
@@ -64,7 +61,7 @@ import picocli.CommandLine.Spec;
             "  likewise chaos --list",
             "  likewise chaos --check target/chaos/20261130-221500/history.jsonl"
         })
-public final class ChaosCommand implements Callable<Integer> {
+public final class ChaosCommand extends BaseCommand {
     private static final String HISTORY = "history.jsonl";
     private static final String REPORT = "report.html";
     private static final String REGION = "[a-z0-9-]{1,32}";
@@ -142,15 +139,6 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--list", description = "List workloads, faults, and the tools that are missing.")
     private boolean list;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help and exit.")
-    boolean help;
-
-    @Spec
-    private CommandSpec spec;
-
     private final InstantSource clock;
 
     public ChaosCommand() {
@@ -162,17 +150,21 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected int run(Output output) {
         try {
-            return execute();
-        } catch (IOException | ConditionTimeoutException e) {
+            return execute(output);
+        } catch (IOException | ExecutionException | ConditionTimeoutException e) {
             throw new Failure(ExitCode.BUG, e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Failure(ExitCode.BUG, "interrupted", e);
         }
     }
 
-    private int execute() throws Exception {
+    private int execute(Output output) throws IOException, InterruptedException, ExecutionException {
+        rejectUnless(!list, "with --list", "--json");
         if (list) {
-            list(spec.commandLine().getOut());
+            list(output);
             return 0;
         }
         if (check != null) {
@@ -180,53 +172,53 @@ public final class ChaosCommand implements Callable<Integer> {
             Path page = history.resolveSibling(REPORT);
             if (Files.exists(page)
                     && !Files.readString(page, StandardCharsets.ISO_8859_1).contains(ReportPage.TITLE)) {
-                throw usageError("--check would overwrite " + page + ", which is not a chaos report: move it away");
+                throw Failure.usage("--check would overwrite " + page + ", which is not a chaos report: move it away");
             }
-            return checkHistory(history, page) ? 0 : 1;
+            return checkHistory(history, page, output) ? 0 : 1;
         }
         if (duration.toSeconds() < 1 || duration.toSeconds() > SECONDS_MAX) {
-            throw usageError("--duration: " + duration.toSeconds() + "s (expected: 1s to 1d)");
+            throw Failure.usage("--duration: " + duration.toSeconds() + "s (expected: 1s to 1d)");
         }
         requireWithin("--rate", rate, RATE_MAX);
         requireWithin("--nodes", nodesPerRegion, NODES_MAX);
         if (cells && nodesPerRegion > 1) {
-            throw usageError("--nodes cannot be combined with --cells, because a cell has one node per region");
+            throw Failure.usage("--nodes cannot be combined with --cells, because a cell has one node per region");
         }
         if (regions == null) {
             regions = cells ? List.of("us", "eu") : List.of("us", "eu", "ap");
         }
         requireWithin("--regions", regions.size(), REGIONS_MAX);
         if (Set.copyOf(regions).size() < regions.size() || regions.size() < 2) {
-            throw usageError("--regions: " + String.join(",", regions) + " (expected: two or more, all different)");
+            throw Failure.usage("--regions: " + String.join(",", regions) + " (expected: two or more, all different)");
         }
         for (String region : regions) {
             if (!region.matches(REGION)) {
-                throw usageError("--regions: " + region + " (expected: 1 to 32 of the characters a-z, 0-9 and '-')");
+                throw Failure.usage("--regions: " + region + " (expected: 1 to 32 of the characters a-z, 0-9 and '-')");
             }
         }
-        return run() ? 0 : 1;
+        return runCluster(output) ? 0 : 1;
     }
 
-    private static void list(PrintWriter out) {
-        out.println("workloads");
+    private static void list(Output output) {
+        output.line("workloads");
         for (Workload workload : Workload.values()) {
-            out.printf("  %-12s %s%n", label(workload), workload.description());
+            output.line("  %-12s %s".formatted(label(workload), workload.description()));
         }
         for (Fault.Target target : Fault.Target.values()) {
-            out.printf("faults of %s%n", target.name().toLowerCase(Locale.ROOT));
-            Arrays.stream(FaultKind.values())
-                    .filter(kind -> kind.target() == target)
-                    .forEach(kind -> out.printf(
-                            "  %-12s %s%s%n",
-                            kind.label(),
-                            kind.description(),
-                            kind.missing().map(missing -> "; needs " + missing).orElse("")));
+            output.line("faults of " + target.name().toLowerCase(Locale.ROOT));
+            for (FaultKind kind : FaultKind.values()) {
+                if (kind.target() == target) {
+                    String needs =
+                            kind.missing().map(missing -> "; needs " + missing).orElse("");
+                    output.line("  %-12s %s%s".formatted(kind.label(), kind.description(), needs));
+                }
+            }
         }
     }
 
-    private boolean run() throws IOException, InterruptedException, ExecutionException {
+    private boolean runCluster(Output output) throws IOException, InterruptedException, ExecutionException {
         List<Workload> selected = chosen("--workload", workloads, Workload.values(), ChaosCommand::label);
-        List<FaultKind> kinds = kinds();
+        List<FaultKind> kinds = kinds(output);
         long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(FRESH_SEED_BOUND);
         Path outputDirectory = outputDirectory();
         String command = Shell.program() + " chaos --workload " + names(selected, ChaosCommand::label) + " --faults "
@@ -235,8 +227,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 + rate
                 + " --regions " + String.join(",", regions) + (cells ? " --cells" : " --nodes " + nodesPerRegion)
                 + " --seed " + first;
-        PrintWriter stdout = spec.commandLine().getOut();
-        stdout.println(command);
+        output.note(command);
         Plan plan = new Plan(command, selected, (int) duration.toSeconds(), rate, first);
         Path history = outputDirectory.resolve(HISTORY);
         Http http = new Http();
@@ -245,22 +236,19 @@ public final class ChaosCommand implements Callable<Integer> {
         try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, nodesPerRegion, cells, tools(kinds));
                 Recorder recorder = new Recorder(history, clock.instant())) {
             ProcessFaults processFaults = new ProcessFaults(cluster, recorder, http, linkFaultLock);
-            Consumer<String> progress = message -> progress(recorder, message);
+            Consumer<String> progress = message ->
+                    output.note(String.format(Locale.ROOT, "%7.1f s  %s", recorder.now() / MICROS_PER_SECOND, message));
             Optional<CellOperator> operator = cells
                     ? Optional.of(new CellOperator(cluster, recorder, http, linkFaultLock, progress))
                     : Optional.empty();
             new Run(plan, cluster, operator, recorder, http, progress)
                     .execute(kinds.stream().map(processFaults::of).toList(), linkFaultLock);
         }
-        boolean passed = checkHistory(history, outputDirectory.resolve(REPORT));
+        boolean passed = checkHistory(history, outputDirectory.resolve(REPORT), output);
         if (passed) {
             removeDisks(nodes);
         }
         return passed;
-    }
-
-    private void progress(Recorder recorder, String message) {
-        spec.commandLine().getErr().printf(Locale.ROOT, "%7.1f s  %s%n", recorder.now() / MICROS_PER_SECOND, message);
     }
 
     /** Deletes everything except the nodes' logs, because the disks are large and not needed after a successful run. */
@@ -277,58 +265,62 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     /** Checks a history, prints each verdict and writes the report. Returns whether all checks passed. */
-    private boolean checkHistory(Path history, Path page) throws IOException {
-        PrintWriter stdout = spec.commandLine().getOut();
+    private static boolean checkHistory(Path history, Path page, Output output) throws IOException {
         IndexedHistory observed = read(history);
         List<Verdict> verdicts =
                 Check.of(observed).stream().map(one -> one.evaluate(observed)).toList();
-        for (Verdict verdict : verdicts) {
-            stdout.println(verdict);
-            verdict.violations().stream().limit(5).forEach(line -> stdout.println("         " + line));
-        }
         Files.writeString(page, new ReportPage(observed, verdicts).html());
         long violated = verdicts.stream().filter(verdict -> !verdict.passed()).count();
+        if (output.isJson()) {
+            record Checked(boolean passed, Path report, List<Verdict> verdicts) {}
+            output.json(new Checked(violated == 0, page, verdicts));
+            return violated == 0;
+        }
+        for (Verdict verdict : verdicts) {
+            output.line(verdict.toString());
+            verdict.violations().stream().limit(5).forEach(line -> output.line("         " + line));
+        }
         long tested = verdicts.stream().filter(Verdict::tested).count();
         String held = tested == verdicts.size()
                 ? "all guarantees held"
                 : Text.count(tested, "guarantee") + " held, " + (verdicts.size() - tested) + " untested";
-        stdout.println();
-        stdout.println("Report: " + page);
-        stdout.println(
+        output.line("");
+        output.line("Report: " + page);
+        output.line(
                 violated == 0
                         ? "PASSED: " + held
                         : "FAILED: " + violated + " of " + verdicts.size() + " checks found violations");
         // One dead node violates many guarantees, so the likely cause is printed last, where the reader looks first.
         observed.all(HistoryEvent.Anomaly.class).stream()
                 .findFirst()
-                .ifPresent(first -> stdout.printf(
-                        Locale.ROOT, "First anomaly, at %.1f s: %s%n", first.at() / MICROS_PER_SECOND, first.what()));
+                .ifPresent(first -> output.line(String.format(
+                        Locale.ROOT, "First anomaly, at %.1f s: %s", first.at() / MICROS_PER_SECOND, first.what())));
         return violated == 0;
     }
 
-    private IndexedHistory read(Path history) {
+    private static IndexedHistory read(Path history) {
         try {
             return new IndexedHistory(HistoryFile.read(history));
         } catch (IOException e) {
-            throw usageError(history + ": " + Failure.fileReason(e) + " (expected: a " + HISTORY
+            throw Failure.usage(history + ": " + Failure.fileReason(e) + " (expected: a " + HISTORY
                     + " that this version of chaos wrote, or its directory; repeat a run that was killed)");
         }
     }
 
-    private List<FaultKind> kinds() {
+    private List<FaultKind> kinds(Output output) {
         if (faults.equals(List.of(NONE))) {
             return List.of();
         }
         for (FaultKind kind : FaultKind.values()) {
             if (cells && faults.contains(kind.label())) {
                 kind.conflictWithCells().ifPresent(reason -> {
-                    throw usageError(
+                    throw Failure.usage(
                             "--faults: " + kind.label() + " cannot be combined with --cells, because " + reason);
                 });
             }
         }
         if (nodesPerRegion == 1 && faults.contains(FaultKind.ISOLATE_NODE.label())) {
-            throw usageError("--faults: isolate-node needs --nodes 2 or more");
+            throw Failure.usage("--faults: isolate-node needs --nodes 2 or more");
         }
         FaultKind[] applicable = Arrays.stream(FaultKind.values())
                 .filter(kind -> kind != FaultKind.ISOLATE_NODE || nodesPerRegion > 1)
@@ -337,22 +329,21 @@ public final class ChaosCommand implements Callable<Integer> {
         if (faults.isEmpty()) {
             return Arrays.stream(applicable)
                     .filter(kind -> kind.clocks() != Clocks.WRONG)
-                    .filter(this::isSupported)
+                    .filter(kind -> isSupported(kind, output))
                     .toList();
         }
         List<FaultKind> kinds = chosen("--faults", faults, applicable, FaultKind::label);
         for (FaultKind kind : kinds) {
             kind.missing().ifPresent(missing -> {
-                throw usageError("--faults: " + kind.label() + " needs " + missing);
+                throw Failure.usage("--faults: " + kind.label() + " needs " + missing);
             });
         }
         return kinds;
     }
 
-    private boolean isSupported(FaultKind kind) {
+    private static boolean isSupported(FaultKind kind, Output output) {
         Optional<String> lacking = kind.missing();
-        lacking.ifPresent(missing ->
-                spec.commandLine().getErr().println("likewise: skipping " + kind.label() + ", which needs " + missing));
+        lacking.ifPresent(missing -> output.warning("skipping " + kind.label() + ", which needs " + missing));
         return lacking.isEmpty();
     }
 
@@ -372,17 +363,18 @@ public final class ChaosCommand implements Callable<Integer> {
         try {
             Files.createDirectories(outputDirectory);
         } catch (IOException e) {
-            throw usageError("--out: " + outputDirectory + " cannot be created (expected: a writable directory)");
+            throw Failure.usage("--out: " + outputDirectory + " cannot be created (expected: a writable directory)");
         }
         try (Stream<Path> files = Files.list(outputDirectory)) {
             if (files.findAny().isPresent()) {
-                throw usageError("--out: " + outputDirectory + " (expected: an empty directory or a new one)");
+                throw Failure.usage("--out: " + outputDirectory + " (expected: an empty directory or a new one)");
             }
         }
         return outputDirectory.toAbsolutePath();
     }
 
-    private <T extends Enum<T>> List<T> chosen(String option, List<String> names, T[] all, Function<T, String> label) {
+    private static <T extends Enum<T>> List<T> chosen(
+            String option, List<String> names, T[] all, Function<T, String> label) {
         if (names.equals(List.of(ALL))) {
             return List.of(all);
         }
@@ -391,11 +383,11 @@ public final class ChaosCommand implements Callable<Integer> {
             chosen.add(Arrays.stream(all)
                     .filter(one -> label.apply(one).equals(name))
                     .findFirst()
-                    .orElseThrow(() -> usageError(
+                    .orElseThrow(() -> Failure.usage(
                             option + ": " + name + " (expected: all, or one of " + names(List.of(all), label) + ")")));
         }
         if (chosen.isEmpty()) {
-            throw usageError(option + ": empty list (expected: all, or some of " + names(List.of(all), label) + ")");
+            throw Failure.usage(option + ": empty list (expected: all, or some of " + names(List.of(all), label) + ")");
         }
         return List.copyOf(chosen);
     }
@@ -408,13 +400,9 @@ public final class ChaosCommand implements Callable<Integer> {
         return workload.name().toLowerCase(Locale.ROOT);
     }
 
-    private void requireWithin(String option, int value, int max) {
+    private static void requireWithin(String option, int value, int max) {
         if (value < 1 || value > max) {
-            throw usageError(option + ": " + value + " (expected: 1 to " + max + ")");
+            throw Failure.usage(option + ": " + value + " (expected: 1 to " + max + ")");
         }
-    }
-
-    private ParameterException usageError(String message) {
-        return new ParameterException(spec.commandLine(), message);
     }
 }

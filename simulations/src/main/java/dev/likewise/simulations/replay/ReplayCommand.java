@@ -7,7 +7,6 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.ProgressBar;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.NodeClient;
@@ -86,10 +85,6 @@ public final class ReplayCommand extends ClientCommand {
 
     @Mixin
     UrlOption urls;
-
-    public ReplayCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected int run(Output output) {

@@ -1,22 +1,16 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.cli.base.DurationConverter;
+import dev.likewise.cli.base.BaseCommand;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.simulations.sim.Simulation.Mode;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 /** {@code likewise sim}. */
 @Command(
@@ -38,7 +32,7 @@ import picocli.CommandLine.Spec;
             "  likewise sim --mutations",
             "  likewise sim --mutation no-correction --shrink"
         })
-public final class SimCommand implements Callable<Integer> {
+public final class SimCommand extends BaseCommand {
     private static final long FRESH_SEED_BOUND = 1L << 40;
     private static final int SEEDS_PER_NOTE = 100;
 
@@ -54,7 +48,6 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--duration",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Run as many seeds as fit into this time, for example 10m.")
     private Duration duration;
 
@@ -85,30 +78,34 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--trace", description = "Print every event of the seed that --seed names.")
     private boolean trace;
 
-    @Option(names = "--json", description = "Print the result as one JSON object.")
-    private boolean json;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help and exit.")
-    boolean help;
-
-    @Spec
-    private CommandSpec spec;
-
     @Override
-    public Integer call() {
+    protected int run(Output output) {
         if (seeds != null && seeds < 1) {
-            throw usageError("--seeds: " + seeds + " (expected: 1 or more)");
+            throw Failure.usage("--seeds: " + seeds + " (expected: 1 or more)");
         }
-        if (trace && (seed == null || seeds != null || duration != null || scenario != null || mutations || json)) {
-            throw usageError("--trace needs --seed, and can be combined only with --cells, --mutation and --shrink");
+        if (trace
+                && (seed == null
+                        || seeds != null
+                        || duration != null
+                        || scenario != null
+                        || mutations
+                        || output.isJson())) {
+            throw Failure.usage("--trace needs --seed, and can be combined only with --cells, --mutation and --shrink");
         }
-        rejectOthers("--scenarios", "--json");
-        rejectOthers("--mutations", "--json");
-        rejectOthers("--scenario", "--json", "--mutation");
-        Output output = output();
+        // A pass must never stand for a search that did not run.
+        for (String mode : List.of("--scenarios", "--mutations", "--scenario")) {
+            rejectUnless(
+                    !isGiven(mode),
+                    "with " + mode,
+                    "--seed",
+                    "--seeds",
+                    "--duration",
+                    "--cells",
+                    "--shrink",
+                    "--trace");
+        }
+        rejectUnless(!scenarios, "with --scenarios", "--scenario", "--mutation", "--mutations");
+        rejectUnless(!mutations, "with --mutations", "--scenario", "--mutation");
         SimReport report = new SimReport(output);
         if (scenarios) {
             report.listScenarios();
@@ -121,20 +118,6 @@ public final class SimCommand implements Callable<Integer> {
             return report.mutations() ? 0 : 1;
         }
         return runSeeds(output, report);
-    }
-
-    /** Rejects the options that a mode would ignore, so that a pass never stands for a search that did not run. */
-    private void rejectOthers(String mode, String... allowed) {
-        ParseResult given = spec.commandLine().getParseResult();
-        if (!given.hasMatchedOption(mode)) {
-            return;
-        }
-        for (OptionSpec option : given.matchedOptions()) {
-            String name = option.longestName();
-            if (!name.equals(mode) && !List.of(allowed).contains(name)) {
-                throw usageError(name + " has no effect with " + mode);
-            }
-        }
     }
 
     private int runSeeds(Output output, SimReport report) {
@@ -156,25 +139,13 @@ public final class SimCommand implements Callable<Integer> {
         return outcome.failure().isPresent() ? 1 : 0;
     }
 
-    private Output output() {
-        Shell process = Shell.ofProcess();
-        Shell shell = new Shell(
-                spec.commandLine().getOut(),
-                spec.commandLine().getErr(),
-                process.environment(),
-                process.outIsTerminal(),
-                process.errIsTerminal(),
-                process.time(),
-                process.stop());
-        return new Output(shell, json, false, false);
-    }
-
     private List<Scenario> chosenScenarios() {
         if (scenario.equals("all")) {
             return Scenario.ALL;
         }
         return List.of(Scenario.named(scenario)
-                .orElseThrow(() -> usageError("--scenario: " + scenario + " (expected: all, or one of --scenarios)")));
+                .orElseThrow(
+                        () -> Failure.usage("--scenario: " + scenario + " (expected: all, or one of --scenarios)")));
     }
 
     private Mutation chosenMutation() {
@@ -185,10 +156,6 @@ public final class SimCommand implements Callable<Integer> {
         return Mutation.all().stream()
                 .filter(one -> one.label().equals(mutation))
                 .findFirst()
-                .orElseThrow(() -> usageError("--mutation: " + mutation + " (expected: " + names + ")"));
-    }
-
-    private ParameterException usageError(String message) {
-        return new ParameterException(spec.commandLine(), message);
+                .orElseThrow(() -> Failure.usage("--mutation: " + mutation + " (expected: " + names + ")"));
     }
 }

@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.cli.CommandRun;
 import dev.likewise.simulations.process.ChildProcess;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -228,10 +227,9 @@ class BenchCommandTest {
                         "all --before=nowhere",
                         "--before: nowhere (expected: a checkout that is built)")
                 .forEach((arguments, sentence) -> {
-                    StringWriter err = new StringWriter();
-                    CommandLine line = new CommandLine(new BenchCommand()).setErr(new PrintWriter(err));
-                    assertThat(line.execute(arguments.split(" "))).isEqualTo(2);
-                    assertThat(err.toString()).contains(sentence);
+                    CommandRun run = CommandRun.of(("bench " + arguments).split(" "));
+                    assertThat(run.exitCode()).isEqualTo(2);
+                    assertThat(run.err()).contains(sentence);
                 });
     }
 }

@@ -3,9 +3,8 @@ package dev.likewise.simulations.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.cli.CommandRun;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 class ChartTest {
 
@@ -30,9 +28,9 @@ class ChartTest {
                 List.of(mapper.writeValueAsString(soak.json()), mapper.writeValueAsString(likes.json())));
         Path chart = home.resolve("chart.svg");
 
-        int status = new CommandLine(new BenchCommand()).execute("--results=" + saved, "--chart=" + chart);
+        CommandRun run = CommandRun.of("bench", "--results=" + saved, "--chart=" + chart);
 
-        assertThat(status).isZero();
+        assertThat(run.exitCode()).isZero();
         assertThat(Files.readString(chart))
                 .containsPattern("Likewise</text>\n<rect [^>]*width=\"125\".*\n.*>12,000<")
                 .containsPattern("Redis</text>\n<rect [^>]*width=\"250\".*\n.*>24,000<")
@@ -49,14 +47,12 @@ class ChartTest {
             Files.writeString(saved, content);
         }
         Path chart = Files.writeString(home.resolve("chart.svg"), "existing");
-        StringWriter err = new StringWriter();
 
-        int status = new CommandLine(new BenchCommand())
-                .setErr(new PrintWriter(err))
-                .execute("--results=" + saved, "--chart=" + chart);
+        CommandRun run = CommandRun.of("bench", "--results=" + saved, "--chart=" + chart);
 
-        assertThat(status).isEqualTo(2);
-        assertThat(err.toString()).startsWith("--results: " + saved + " (expected: a file with the output of --json");
+        assertThat(run.exitCode()).isEqualTo(2);
+        assertThat(run.err())
+                .startsWith("likewise: --results: " + saved + " (expected: a file with the output of --json");
         assertThat(chart).hasContent("existing");
     }
 

@@ -2,6 +2,9 @@ package dev.likewise.simulations.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Time;
 import dev.likewise.simulations.chaos.check.HistoryEvent;
 import dev.likewise.simulations.chaos.check.HistoryFile;
 import dev.likewise.simulations.chaos.check.IndexedHistory;
@@ -16,6 +19,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,12 +39,17 @@ class ChaosCommandTest {
     private final StringWriter printed = new StringWriter();
 
     private int run(String... arguments) {
-        return run(new ChaosCommand(), arguments);
+        CommandRun run = CommandRun.withNodes(
+                Stream.concat(Stream.of("chaos"), Stream.of(arguments)).toArray(String[]::new));
+        printed.append(run.err()).append(run.out());
+        return run.exitCode();
     }
 
     private int run(ChaosCommand command, String... arguments) {
         PrintWriter out = new PrintWriter(printed, true);
-        return new CommandLine(command).setOut(out).setErr(out).execute(arguments);
+        command.setShell(new Shell(
+                out, out, Map.of(), false, false, Time.SYSTEM, Shell.ofProcess().stop()));
+        return new CommandLine(command).execute(arguments);
     }
 
     @Test
@@ -172,6 +181,10 @@ class ChaosCommandTest {
                 .contains("A guarantee was violated")
                 .contains(never)
                 .contains("likewise chaos &lt;x&gt;");
+        CommandRun json = CommandRun.of("chaos", "--check", history.toString(), "--json");
+        assertThat(json.exitCode()).isEqualTo(1);
+        assertThat(json.json().flag("passed")).isFalse();
+        assertThat(json.json().list("verdicts")).anyMatch(verdict -> verdict.number("violation_count") > 0);
     }
 
     @Test

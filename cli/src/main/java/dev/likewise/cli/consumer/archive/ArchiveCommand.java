@@ -3,7 +3,6 @@ package dev.likewise.cli.consumer.archive;
 import dev.likewise.cli.consumer.ConsumerCommand;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.cli.shell.Shell;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Clock;
@@ -59,10 +58,6 @@ public final class ArchiveCommand extends ConsumerCommand {
 
     @Mixin
     ArchiveOptions options = new ArchiveOptions();
-
-    public ArchiveCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected void consume(Follower follower, MeterRegistry meters) {

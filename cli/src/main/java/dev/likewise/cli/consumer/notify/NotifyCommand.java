@@ -3,7 +3,6 @@ package dev.likewise.cli.consumer.notify;
 import dev.likewise.cli.consumer.ConsumerCommand;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.cli.shell.Shell;
 import dev.likewise.common.Units;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.notifications.OptOuts;
@@ -102,10 +101,6 @@ public final class NotifyCommand extends ConsumerCommand {
             defaultValue = "1000000",
             description = "Pause reading likes while this many messages are undelivered (default: 1000000).")
     int outboxMax;
-
-    public NotifyCommand(Shell shell) {
-        super(shell);
-    }
 
     @Override
     protected void consume(Follower follower, MeterRegistry meters) {

@@ -164,7 +164,7 @@ class CommandOptionsTest {
                 "restore a/b --backup-dir c --data d | --backup-dir has no effect",
                 "import f --s3-region r --admin NODE | --s3-region has no effect without an s3:// archive",
                 "archive --to d --s3-path-style --url NODE | --s3-path-style has no effect without an s3:// archive",
-                "notify --data d --webhook-header a:b | --webhook: missing"
+                "notify --data d --secret-file s --webhook-headers-file h | --webhook is missing"
             })
     void anOptionThatWouldBeIgnoredIsRejectedBeforeAnyRequest(String line, String error) {
         try (FakeNode node = new FakeNode("us")) {

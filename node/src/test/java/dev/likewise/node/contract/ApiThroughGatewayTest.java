@@ -115,7 +115,7 @@ class ApiThroughGatewayTest {
 
     @Test
     void eachClassThatStartsANodeRunsHereOrIsExcluded() throws IOException {
-        Set<String> known = new HashSet<>(Set.of("ApiThroughGatewayTest", "GatewayTableTest"));
+        Set<String> known = new HashSet<>(Set.of("ApiThroughGatewayTest", "GatewayChangesTest", "GatewayTableTest"));
         EXCLUDED.values().forEach(names -> names.forEach(name -> known.add(name + "Test")));
         Arrays.stream(getClass().getDeclaredClasses())
                 .filter(inner -> inner.isAnnotationPresent(Nested.class))

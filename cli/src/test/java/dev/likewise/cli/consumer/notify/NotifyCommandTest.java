@@ -174,8 +174,8 @@ class NotifyCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--hold 1s|Missing required options: '--webhook=URL', '--secret-file=FILE'",
-                "--webhook http://127.0.0.1:9|Missing required option: '--secret-file=FILE'",
+                "--hold 1s|--webhook and --secret-file are missing",
+                "--webhook http://127.0.0.1:9|--secret-file is missing",
                 "--webhook ftp://127.0.0.1 --secret-file none|--webhook: invalid",
                 "--webhook http://127.0.0.1:9 --secret-file none|--secret-file: cannot read none (no such file)",
                 "--webhook http://a --secret-file s --off-file none|--off-file: cannot use none (no such file)",

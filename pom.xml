@@ -40,6 +40,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.13</postgresql.version>
+    <slf4j.version>2.0.20</slf4j.version>
 
     <!--
       A test ends before the optimizing compiler pays off, and huge pages save a tenth of the CPU time in a virtual
@@ -234,7 +235,7 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
-        <version>2.0.20</version>
+        <version>${slf4j.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

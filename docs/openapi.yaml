@@ -20,7 +20,8 @@ info:
     request can receive: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
 
     Every response names its origin in `Likewise-Region` and `Likewise-Node`. If a gateway sends a tap or a comment
-    write to another region, they name the node that executed it. Every path supports OPTIONS, and every GET
+    write to another region, they name the node that executed it. `X-Request-Id` identifies the request in the logs;
+    callers may choose it. Every path supports OPTIONS, and every GET
     supports HEAD. `docs/reference/http-conventions.md` explains ids, retries, sessions and pagination.
   license:
     name: Apache-2.0
@@ -5704,6 +5705,9 @@ components:
           type: string
         field:
           description: The parameter, header or field that is invalid.
+          type: string
+        request_id:
+          description: The `X-Request-Id` of the response.
           type: string
         challenge:
           description: With `work-required`, the string to solve.

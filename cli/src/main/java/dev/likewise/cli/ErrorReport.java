@@ -1,6 +1,7 @@
 package dev.likewise.cli;
 
 import dev.likewise.cli.base.CommandGroup;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.consumer.ConsumerCommand;
 import dev.likewise.cli.local.DiskFailures;
 import dev.likewise.cli.local.GatewayCommand;
@@ -63,7 +64,7 @@ final class ErrorReport {
         shell.out().flush();
         boolean debug = isDebug(parsed);
         if (e instanceof Failure failure) {
-            print(failure.getMessage());
+            print(failure.getMessage() + requestId(failure));
             trace(e, debug);
             boolean mayPass = failure.exitCode() == ExitCode.USAGE
                     && isService(line.getCommand())
@@ -79,6 +80,16 @@ final class ErrorReport {
         print("a bug: " + e + "; please report it" + (debug ? "" : ", with what --debug adds to this command"));
         trace(e, debug);
         return ExitCode.BUG;
+    }
+
+    /** Names the request that a node has rejected, so that an operator can find it in the logs. */
+    private static String requestId(Failure failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .flatMap(cause -> cause instanceof Rejected rejected ? Stream.of(rejected.requestId()) : Stream.empty())
+                .filter(id -> !id.isEmpty())
+                .findFirst()
+                .map(id -> " (request id " + id + ")")
+                .orElse("");
     }
 
     /** A supervisor restarts these commands after any failure but a usage error. */

@@ -174,8 +174,9 @@ class MultiNodeRegionTest {
         assertThat(call(b, "DELETE", user, strict).statusCode()).isEqualTo(409);
         String first = call(a, "POST", user, KEY, "k").body();
         assertThat(call(b, "POST", user, KEY, "k").body()).isEqualTo(first).contains(IN_REGION);
-        assertThat(call(b, "DELETE", user, KEY, "k").body())
-                .isEqualTo(call(a, "DELETE", user, KEY, "k").body())
+        assertThat(call(b, "DELETE", user, KEY, "k", "X-Request-Id", "same").body())
+                .isEqualTo(call(a, "DELETE", user, KEY, "k", "X-Request-Id", "same")
+                        .body())
                 .contains("idempotency-key-reused");
         call(a, "DELETE", user);
         String replay = first.replace("}", ",\"current\":false}");
@@ -242,8 +243,11 @@ class MultiNodeRegionTest {
 
     private static List<Object> essence(HttpResponse<String> response) {
         Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
-        headers.keySet().removeAll(Set.of("date", "likewise-node", "content-length"));
-        return List.of(response.statusCode(), headers, response.body().replaceAll("\"as_of\":.*?]", ""));
+        headers.keySet().removeAll(Set.of("date", "likewise-node", "content-length", "x-request-id"));
+        return List.of(
+                response.statusCode(),
+                headers,
+                response.body().replaceAll("\"as_of\":.*?]|\"request_id\":\"\\w+\"", ""));
     }
 
     /** This ensures that two nodes that change the author concurrently cannot leave the post without one. */

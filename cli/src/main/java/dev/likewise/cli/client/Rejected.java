@@ -37,6 +37,11 @@ public final class Rejected extends Failure {
         return new Rejected(message, response);
     }
 
+    /** Returns the id under which the node has logged the request, or an empty string if it has sent none. */
+    public String requestId() {
+        return problem.requestId();
+    }
+
     public int status() {
         return problem.status();
     }

@@ -43,9 +43,9 @@ public final class DemoCommand extends BaseCommand {
     @Override
     protected int run(Output output) {
         long start = shell.time().nanos();
-        try (Logs logs = Logs.inBackground(output.isVerbose());
+        try (Logs logs = Logs.inBackground(output.isVerbose(), Map.of());
                 LocalCluster cluster = new LocalCluster(null, Map.of())) {
-            shell.stop().onStop(logs::report);
+            shell.stop().onStop(logs::finish);
             shell.stop().onStop(cluster::close);
             cluster.start(REGIONS, 1, Hosts.LOOPBACK, Ports.of(0, REGIONS.size()), shell.time());
             try (DemoPlay play = new DemoPlay(cluster.nodes(), output, shell.time(), start)) {

@@ -153,9 +153,9 @@ public final class DevCommand extends BaseCommand {
     protected int run(Output output) {
         check();
         warnOfNodesLeftOut(output);
-        try (Logs logs = Logs.inBackground(output.isVerbose());
+        try (Logs logs = Logs.inBackground(output.isVerbose(), settings);
                 LocalCluster cluster = new LocalCluster(data, settings)) {
-            shell.stop().onStop(logs::report);
+            shell.stop().onStop(logs::finish);
             shell.stop().onStop(cluster::close);
             Hosts hosts = new Hosts(bind, adminBind, insecure);
             if (cells == null) {

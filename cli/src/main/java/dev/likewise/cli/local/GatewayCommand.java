@@ -72,9 +72,9 @@ public final class GatewayCommand extends BaseCommand {
             NodeCommand.print(config.effective(), output);
             return ExitCode.OK;
         }
-        try (Logs logs = Logs.of(config);
+        try (Logs logs = Logs.of(config.log(), config.region(), config.name());
                 Gateway gateway = start(config, Optional.empty())) {
-            shell.stop().onStop(logs::report);
+            shell.stop().onStop(logs::finish);
             shell.stop().onStop(gateway::close);
             Preflight.warnings(config).forEach(LoggerFactory.getLogger(Preflight.class)::warn);
             while (!gateway.status().ready() && !Thread.currentThread().isInterrupted()) {

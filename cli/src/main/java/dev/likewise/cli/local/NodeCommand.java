@@ -132,9 +132,9 @@ public final class NodeCommand extends BaseCommand {
     }
 
     private void run(NodeConfig config, Output output) {
-        try (Logs logs = Logs.of(config);
+        try (Logs logs = Logs.of(config.settings().log(), config.region(), config.name());
                 Node node = start(config, Optional.empty())) {
-            shell.stop().onStop(logs::report);
+            shell.stop().onStop(logs::finish);
             shell.stop().onStop(node::close);
             Preflight.warnings(config).forEach(LoggerFactory.getLogger(Preflight.class)::warn);
             awaitReady(node, shell.time());

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.likewise.node.telemetry.LogStream;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
@@ -14,7 +15,7 @@ import org.slf4j.MarkerFactory;
  * update and is never formatted.
  *
  * <p>Errors are limited too: every request may hit the same bug, and errors carry stack traces. A warning never
- * displaces an error. DEBUG and TRACE are not limited.
+ * displaces an error. DEBUG and TRACE are not limited, and neither are the audit log and the access log.
  *
  * <p>Beyond {@link #KINDS_MAX} kinds, new kinds share one counter per level until the window ends. They may hide each
  * other, but cannot fill the log. Each concurrent thread may exceed that bound by one.
@@ -52,6 +53,7 @@ final class RepeatFilter extends TurboFilter {
         // Logback calls filters before it checks the level. isInfoEnabled and the like pass no message.
         if (message == null
                 || marker == SUMMARY
+                || LogStream.of(logger.getName()) != LogStream.SERVER
                 || !level.isGreaterOrEqual(Level.INFO)
                 || !level.isGreaterOrEqual(logger.getEffectiveLevel())) {
             return FilterReply.NEUTRAL;

@@ -99,6 +99,12 @@ class ChangesCommandTest {
     }
 
     @Test
+    void errorNamesTheRequestId() {
+        us.respondOnceWith(new Reply(500, "application/problem+json", "{}", Map.of("X-Request-Id", "5f0c2a9e")));
+        assertThat(changes().err()).endsWith(" (request id 5f0c2a9e)\n");
+    }
+
+    @Test
     void initiallyUnreachableNodeFailsTheCommand() {
         us.close();
         assertThat(changes("--follow").exitCode()).isEqualTo(ExitCode.UNREACHABLE);

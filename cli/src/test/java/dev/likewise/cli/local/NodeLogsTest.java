@@ -8,6 +8,10 @@ import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeLogsTest {
     @TempDir
     Path dir;
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** Initializes the node's store, because an empty node whose peers do not respond never becomes ready. */
     @BeforeEach
@@ -96,6 +103,75 @@ class NodeLogsTest {
                         new Condition<>(
                                 message -> message.matches("Dialing 127\\.0\\.0\\.1:[0-9]+ failed: .*"), "of a dial"))
                 .contains("1 more line within 10 s was suppressed: Dialing ... failed: ...");
+    }
+
+    /** Runs a node while a client calls its URL, and returns its log, which nobody reads until the node is stopped. */
+    private List<String> logOfRequests(Client client, String... settings) throws Exception {
+        List<String> command = command(settings);
+        command.add("--json");
+        Process process = new ProcessBuilder(command).start();
+        try (BufferedReader out = process.inputReader();
+                BufferedReader log = process.errorReader(StandardCharsets.UTF_8)) {
+            client.call(JsonObject.read(out.readLine().getBytes(StandardCharsets.UTF_8))
+                    .text("http"));
+            process.toHandle().destroy();
+            return log.lines().toList();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private interface Client {
+        void call(String url) throws Exception;
+    }
+
+    private int post(String url, String body, String... headers) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .timeout(Waits.TIMEOUT)
+                .headers("X-User-Id", "ann", "Content-Type", "application/json")
+                .headers(headers)
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
+
+    @Test
+    void nodeServesWhileNobodyReadsItsAccessLogAndLosesNoEntryWhenItStops() throws Exception {
+        // The entries are several times as large as a pipe's buffer.
+        int likes = 1_000;
+        List<String> lines = logOfRequests(
+                url -> {
+                    for (int i = 0; i < likes; i++) {
+                        assertThat(post(url + "/v1/posts/p" + i + "/likes", "", "X-Request-Id", "like-" + i))
+                                .isEqualTo(201);
+                    }
+                },
+                "--access-log",
+                "--log-level=error",
+                "--log-format=json");
+
+        assertThat(lines).hasSize(likes).allMatch(line -> line.contains("\"logger\":\"access\""));
+        assertThat(lines.get(likes - 1))
+                .contains("\"request_id\":\"like-999\"", "\"route\":\"/v1/posts/{post}/likes\"", "\"status\":201");
+    }
+
+    @Test
+    void debugLevelShowsNeitherLibrariesNorTokensNorComments() throws Exception {
+        List<String> lines = logOfRequests(
+                url -> {
+                    String comments = url + "/v1/posts/p/comments";
+                    assertThat(post(comments, "{\"text\":\"zq7-words\"}", "Authorization", "Bearer zq7-token"))
+                            .isEqualTo(201);
+                    assertThat(post(comments + "?access_token=zq7-token", "{\"text\":zq7-words}", "Cookie", "zq7"))
+                            .isEqualTo(400);
+                },
+                "--log-level=debug",
+                "--log-format=json");
+
+        assertThat(lines)
+                .isNotEmpty()
+                .allMatch(line -> line.contains("\"logger\":\"dev.likewise."))
+                .noneMatch(line -> line.contains("zq7"));
     }
 
     @Test

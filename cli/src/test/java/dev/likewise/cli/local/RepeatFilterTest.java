@@ -47,6 +47,17 @@ class RepeatFilterTest {
     }
 
     @Test
+    void auditLogAndAccessLogAreNotLimited() {
+        for (int i = 0; i < 100; i++) {
+            context.getLogger("audit").atInfo().log("erased");
+            context.getLogger("access").atInfo().log("request");
+            logger.atWarn().addKeyValue("request_id", i).log("A read failed");
+        }
+
+        assertThat(lines()).hasSize(200 + LINES_MAX);
+    }
+
+    @Test
     void theFirstLinesOfAKindPassAndOneLineSaysHowManyMoreThereWere() {
         failReads(0, 100);
         filter.endWindow();

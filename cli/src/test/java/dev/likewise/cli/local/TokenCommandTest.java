@@ -111,7 +111,9 @@ class TokenCommandTest {
                     .isEqualTo("p1\n");
             CommandRun claimed = CommandRun.of("like", "p1", "--user", "u2", "--url", url);
             assertThat(claimed.exitCode()).isEqualTo(ExitCode.REJECTED);
-            assertThat(claimed.err()).contains("(401: ").endsWith("specify a valid token with --token-file\n");
+            assertThat(claimed.err())
+                    .contains("(401: ")
+                    .matches(".*specify a valid token with --token-file \\(request id [0-9a-f]{16}\\)\n");
             assertThat(CommandRun.of("vector", "p1", "--token-file", file.toString(), "--url", url)
                             .err())
                     .contains(
@@ -122,7 +124,7 @@ class TokenCommandTest {
 
             assertThat(CommandRun.of("cluster", "members", "--admin", adminUrl).err())
                     .contains("(401: ")
-                    .endsWith("specify the admin token with --admin-token-file\n");
+                    .matches(".*specify the admin token with --admin-token-file \\(request id [0-9a-f]{16}\\)\n");
             assertThat(CommandRun.of("cluster", "members", "--admin", adminUrl, "--admin-token-file", admin.toString())
                             .exitCode())
                     .isEqualTo(ExitCode.OK);

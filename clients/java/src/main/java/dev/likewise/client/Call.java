@@ -6,11 +6,13 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -33,6 +35,10 @@ final class Call<T> {
     private final Request request;
     private final Function<HttpResponse<byte[]>, T> parser;
     private final long createdNanos = System.nanoTime();
+
+    /** All attempts share an id, with which the servers' logs show what became of one that got no response. */
+    private final String id =
+            HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
 
     /** The endpoints that have failed this call, and from when each may be tried again, by {@link System#nanoTime}. */
     private final Map<Endpoint, Long> tried = new HashMap<>();
@@ -101,7 +107,7 @@ final class Call<T> {
     private void send(Endpoint endpoint) {
         Optional<String> authorization = transport.authorization();
         Optional<String> session = request.user().flatMap(transport.sessions::get);
-        HttpRequest.Builder http = request.build(endpoint);
+        HttpRequest.Builder http = request.build(endpoint).header(Request.ID_HEADER, id);
         authorization.ifPresent(value -> http.header("Authorization", value));
         session.ifPresent(value -> http.header("Likewise-Session", value));
         if (!begin()) {
@@ -258,7 +264,8 @@ final class Call<T> {
     private void giveUp() {
         LikewiseException reason;
         synchronized (this) {
-            String message = request.route() + " failed after " + attempts + " attempt(s); " + lastAttempt;
+            String message = request.route() + " failed after " + attempts + " attempt(s); " + lastAttempt
+                    + (attempts > 0 && !lastAttempt.contains(id) ? " (request id " + id + ")" : "");
             reason = new UnavailableException(message, problem, failure);
         }
         fail(reason);

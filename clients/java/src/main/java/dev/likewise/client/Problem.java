@@ -13,8 +13,10 @@ import java.time.Duration;
  * @param type such as {@code insufficient-scope}; empty if the response came from a proxy
  * @param detail the cause and the remedy, for people
  * @param retryAfter how long the server has asked the client to wait; zero if it has not
+ * @param requestId the id of the request in the server's logs; empty if the response has none
  */
-public record Problem(int status, String type, String detail, Duration retryAfter) implements Serializable {
+public record Problem(int status, String type, String detail, Duration retryAfter, String requestId)
+        implements Serializable {
     /** The {@link #detail} of a response that has none. */
     public static final String NO_DETAIL = "the response is not from Likewise; check the address and any proxy";
 
@@ -33,7 +35,8 @@ public record Problem(int status, String type, String detail, Duration retryAfte
                 problem.status,
                 problem.type,
                 text.lines().findFirst().orElse(problem.detail),
-                Http.retryAfter(response).orElse(Duration.ZERO));
+                Http.retryAfter(response).orElse(Duration.ZERO),
+                response.headers().firstValue(Request.ID_HEADER).orElse(""));
     }
 
     /** @param typeField a WebSocket message has the type in another field than an HTTP response */
@@ -43,7 +46,8 @@ public record Problem(int status, String type, String detail, Duration retryAfte
                 status,
                 type.startsWith("/problems/") ? type.substring("/problems/".length()) : "",
                 json.path("detail").asText(NO_DETAIL),
-                Duration.ZERO);
+                Duration.ZERO,
+                "");
     }
 
     /** Whether the same request may succeed later. */
@@ -58,6 +62,7 @@ public record Problem(int status, String type, String detail, Duration retryAfte
 
     @Override
     public String toString() {
-        return status + (type.isEmpty() ? "" : " " + type) + ": " + detail;
+        return status + (type.isEmpty() ? "" : " " + type) + ": " + detail
+                + (requestId.isEmpty() ? "" : " (request id " + requestId + ")");
     }
 }

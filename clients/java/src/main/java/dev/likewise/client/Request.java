@@ -19,6 +19,8 @@ final class Request {
     /** Stands for the subject of the token, or for an anonymous caller. No user has this id. */
     static final String SELF = "";
 
+    static final String ID_HEADER = "X-Request-Id";
+
     /** The ids that a header carries unchanged. Others go into the query, which proxies are more likely to log. */
     private static final Pattern HEADER_SAFE = Pattern.compile("[!->@-~]+");
 

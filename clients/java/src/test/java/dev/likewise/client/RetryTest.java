@@ -8,6 +8,7 @@ import static dev.likewise.client.ScriptedNode.respond;
 import static dev.likewise.client.ScriptedNode.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.client.ScriptedNode.Received;
@@ -83,6 +84,35 @@ class RetryTest {
         assertThat(headers("Likewise-Tap-Time").get(1))
                 .isNotNull()
                 .isEqualTo(headers("Likewise-Tap-Time").get(0));
+    }
+
+    @Test
+    void errorsNameTheRequestIdThatAllAttemptsShare() {
+        node.play(problem(503, "overloaded"), problem(400, "bad-request", "X-Request-Id", "from-proxy"));
+
+        assertThatThrownBy(() -> client().as("ann").lookup(List.of("p")))
+                .hasMessageEndingWith("the remedy (request id from-proxy)")
+                .isInstanceOfSatisfying(
+                        RejectedException.class,
+                        e -> assertThat(e.problem().requestId()).isEqualTo("from-proxy"));
+        assertThat(headers("X-Request-Id"))
+                .hasSize(2)
+                .containsOnly(headers("X-Request-Id").get(0));
+    }
+
+    @Test
+    void callWithoutAResponseNamesItsOwnRequestId() {
+        node.play(
+                ScriptedNode.after(release, ScriptedNode.hangUp()),
+                ScriptedNode.after(release, ScriptedNode.hangUp()),
+                ScriptedNode.after(release, ScriptedNode.hangUp()));
+        Likewise client = client(builder -> builder.timeout(Duration.ofMillis(400)));
+
+        Throwable thrown = catchThrowable(() -> client.as("ann").like("p"));
+
+        awaitRequests(1);
+        assertThat(thrown)
+                .hasMessageEndingWith("(request id " + headers("X-Request-Id").get(0) + ")");
     }
 
     @Test

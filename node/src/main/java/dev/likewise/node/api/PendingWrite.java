@@ -4,6 +4,7 @@ import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
@@ -26,6 +27,7 @@ public final class PendingWrite extends Input.LocalWrite {
     private final boolean portable;
     private boolean barrier;
     private Function<WriteResult, Optional<IdempotencyRecord>> idempotencyRecord;
+    private RequestContext context = RequestContext.NONE;
     private Executor executor;
     private BiConsumer<WriteResult, Durability> onDurable;
     private Consumer<ServiceException> onFailure;
@@ -108,10 +110,16 @@ public final class PendingWrite extends Input.LocalWrite {
 
     /** Like {@link #onCompletion}, but reports failures and the handler's exceptions to the client. */
     public PendingWrite replyTo(Requester client, BiConsumer<WriteResult, Durability> durable) {
+        context = client.context();
         return onCompletion(
                 client.executor(),
                 (result, durability) -> client.guard(() -> durable.accept(result, durability)),
                 client::reject);
+    }
+
+    /** Returns the context of the client that {@link #replyTo} names. */
+    public RequestContext context() {
+        return context;
     }
 
     public TapRequest request() {

@@ -1,7 +1,7 @@
 package dev.likewise.node.api;
 
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.store.StoreException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -15,6 +15,11 @@ public interface Requester {
     /** Returns the client to whose share of the budgets this work is charged. */
     Client chargedTo();
 
+    /** Returns what identifies the request in logs. */
+    default RequestContext context() {
+        return RequestContext.NONE;
+    }
+
     /** Completes the request with an error. */
     void reject(ServiceException problem);
 
@@ -27,14 +32,16 @@ public interface Requester {
         } catch (ServiceException e) {
             reject(e);
         } catch (StoreException e) {
-
             // Omit the stack trace, because a faulty disk fails every request.
-            LoggerFactory.getLogger(Requester.class).warn("A read failed: {}", e.getMessage());
+            context().addTo(LoggerFactory.getLogger(Requester.class).atWarn()).log("A read failed: {}", e.getMessage());
             reject(new ServiceException(ErrorCode.NOT_READABLE, "the store could not be read"));
         } catch (RuntimeException | StackOverflowError e) {
             // Input can overflow the stack. The node is still healthy, and only a response releases the request's
             // budget.
-            SafeLog.error(LoggerFactory.getLogger(Requester.class), "A request failed", e);
+            context()
+                    .addTo(LoggerFactory.getLogger(Requester.class).atError())
+                    .setCause(e)
+                    .log("A request failed");
             reject(new ServiceException(ErrorCode.INTERNAL_ERROR, "internal error; see the node's log"));
         }
     }
@@ -62,6 +69,11 @@ public interface Requester {
         @Override
         default Client chargedTo() {
             return delegate().chargedTo();
+        }
+
+        @Override
+        default RequestContext context() {
+            return delegate().context();
         }
     }
 }

@@ -396,5 +396,21 @@ public record Settings(
                     value = "text",
                     pattern = "text|json",
                     help = "The log format: text for people, or json for one object per line.")
-            String format) {}
+            String format,
+
+            @Setting(
+                    name = "log-level",
+                    agree = LOCAL,
+                    value = "info",
+                    pattern = "error|warn|info|debug",
+                    help = "The least severe level that is logged. It affects neither the audit log nor the access"
+                            + " log. At debug, the log can contain user ids.")
+            String level,
+
+            @Setting(
+                    name = "access-log",
+                    agree = LOCAL,
+                    value = "false",
+                    help = "Log each HTTP request with its id, client address, route, status and duration.")
+            boolean access) {}
 }

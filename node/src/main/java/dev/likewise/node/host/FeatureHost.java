@@ -19,6 +19,7 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.HttpServer.EventLoops;
 import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.http.server.RequestReporter;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
@@ -179,6 +180,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                             services.clock(),
                             services.nanos(),
                             certificate)
+                    .reportingTo(new RequestReporter(setting, services.rates()::clientOf))
                     .bind(address);
         } catch (IOException e) {
             throw new ListenException(setting, address, e.getCause());

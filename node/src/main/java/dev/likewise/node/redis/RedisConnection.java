@@ -11,7 +11,6 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.redis.Command.Verb;
 import dev.likewise.node.redis.CommandParser.Limit;
-import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.service.RegisterReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -567,7 +566,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // I/O errors that a client causes are not logged, so that port scanners cannot fill the log.
         if (!(cause instanceof IOException || cause.getCause() instanceof IOException)) {
-            SafeLog.warn(LOG, "A Redis connection failed", cause);
+            LOG.warn("A Redis connection failed", cause);
         }
         ctx.close();
     }

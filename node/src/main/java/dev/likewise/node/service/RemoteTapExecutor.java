@@ -40,7 +40,7 @@ final class RemoteTapExecutor implements TapExecutor {
     }
 
     private void send(TapRequest tap, TapCallback callback) {
-        cells.sendTap(tap, callback.keyName())
+        cells.sendTap(tap, callback.keyName(), callback.context())
                 .thenAccept(reply ->
                         callback.executor().execute(() -> callback.guard(() -> respond(tap, reply, callback))));
     }

@@ -18,6 +18,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.region.Region;
@@ -92,12 +93,13 @@ public final class SiblingForwarding implements Feature {
 
         @Override
         public void responded(ForwardResponseFrame response) {
-            resume(
-                    responder,
-                    () -> responder.respond(
-                            response.hasProblem()
-                                    ? Problems.response(Problems.decode(response.getProblem()))
-                                    : Response.of(response.getRead())));
+            resume(responder, () -> {
+                if (response.hasProblem()) {
+                    responder.reject(Problems.decode(response.getProblem()));
+                } else {
+                    responder.respond(Response.of(response.getRead()));
+                }
+            });
         }
 
         @Override
@@ -114,7 +116,7 @@ public final class SiblingForwarding implements Feature {
 
         @Override
         public void describe(ForwardFrame.Builder forward) {
-            forward.setTap(ForwardedTaps.encode(tap, callback.keyName()));
+            forward.setTap(ForwardedTaps.encode(tap, callback.keyName(), callback.context()));
         }
 
         @Override
@@ -164,7 +166,8 @@ public final class SiblingForwarding implements Feature {
      */
     private void serve(Region.IncomingForward incoming, HttpServer server) {
         ForwardFrame request = incoming.request();
-        IncomingCallback callback = new IncomingCallback(incoming, server.nextLoop());
+        IncomingCallback callback = new IncomingCallback(
+                incoming, server.nextLoop(), RequestContext.forwarded(ForwardedTaps.originOf(request)));
         callback.guard(() -> {
             String user = Query.checkedInternalId("user", request.getUser());
             services.writes().requireInThisCell(user);
@@ -185,7 +188,7 @@ public final class SiblingForwarding implements Feature {
     }
 
     /** Sends the home node's response back to the entry node. */
-    private record IncomingCallback(Region.IncomingForward incoming, Executor executor)
+    private record IncomingCallback(Region.IncomingForward incoming, Executor executor, RequestContext context)
             implements TapCallback, Responder {
         @Override
         public Client chargedTo() {

@@ -5,13 +5,10 @@ import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
-import dev.likewise.replication.store.StoreException;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -204,18 +201,9 @@ public final class Supervisor implements Monitored {
         return workers.computeIfAbsent(name, FailureHistory::new);
     }
 
-    /** The messages of other exceptions may contain user data; see {@link SafeLog}. */
-    private static boolean hasSafeMessage(Throwable thrown) {
-        return thrown instanceof StoreException
-                || thrown instanceof FileSystemException
-                || thrown instanceof UncheckedIOException
-                || thrown instanceof VirtualMachineError
-                || thrown instanceof LinkageError;
-    }
-
     private static String cause(Throwable thrown) {
         String type = thrown.getClass().getSimpleName();
-        if (hasSafeMessage(thrown)) {
+        if (SafeLog.hasSafeMessage(thrown)) {
             return type + ": " + thrown.getMessage();
         }
         return Stream.of(thrown.getStackTrace())
@@ -250,7 +238,7 @@ public final class Supervisor implements Monitored {
             }
             if (first || failedAt - loggedAt >= LOG_INTERVAL.toNanos()) {
                 loggedAt = failedAt;
-                log("Worker " + name + " has failed (failure " + failures + " since the start)", thrown);
+                LOG.error("Worker " + name + " has failed (failure " + failures + " since the start)", thrown);
             }
         }
 
@@ -260,15 +248,8 @@ public final class Supervisor implements Monitored {
                 stopped = true;
                 cause = cause(thrown);
                 stopReason = Optional.of("worker " + name + " has stopped after an internal error");
-                log("Worker " + name + " has stopped and cannot be restarted safely; restart the process", thrown);
-            }
-        }
-
-        private void log(String message, Throwable thrown) {
-            if (hasSafeMessage(thrown)) {
-                LOG.error(message, thrown);
-            } else {
-                SafeLog.error(LOG, message, thrown);
+                LOG.error(
+                        "Worker " + name + " has stopped and cannot be restarted safely; restart the process", thrown);
             }
         }
 

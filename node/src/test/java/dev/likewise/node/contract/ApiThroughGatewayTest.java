@@ -33,6 +33,7 @@ import dev.likewise.node.http.server.Http2Test;
 import dev.likewise.node.http.server.HttpCountersTest;
 import dev.likewise.node.http.server.LoggedRequestsTest;
 import dev.likewise.node.http.server.PipeliningTest;
+import dev.likewise.node.http.server.RequestIdTest;
 import dev.likewise.node.http.server.SlowClientTest;
 import dev.likewise.node.http.server.TlsTest;
 import dev.likewise.node.http.server.WebSocketTest;
@@ -314,6 +315,9 @@ class ApiThroughGatewayTest {
 
     @Nested
     class LoggedRequestsViaGateway extends LoggedRequestsTest {}
+
+    @Nested
+    class RequestIdViaGateway extends RequestIdTest {}
 
     @Nested
     @Except(

@@ -65,9 +65,9 @@ class NoninterferenceTest {
             ApiCases.firstByOperation(ApiCases.handwritten().toList());
     private static final List<String> RELATIONS = List.of("saves", "downvotes", "reposts", "mutes", "follows");
 
-    /** These advance by themselves, or with every write of the cluster. */
+    /** These advance by themselves, or with every write of the cluster, or are random. */
     private static final Pattern CLOCKS = Pattern.compile(
-            "\"(as_of|applied|lag_millis)\":(\"[^\"]*\"|\\{[^}]*})|(?m)^(date|likewise-(behind-)?cursor|content-length): .*");
+            "\"(as_of|applied|lag_millis|request_id)\":(\"[^\"]*\"|\\{[^}]*})|(?m)^(date|likewise-(behind-)?cursor|content-length|x-request-id): .*");
 
     /** These differ between two executions of the same write. */
     private static final Pattern STAMPS = Pattern.compile(

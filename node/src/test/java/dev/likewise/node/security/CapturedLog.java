@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -25,19 +25,26 @@ public final class CapturedLog implements AutoCloseable {
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            String error = event.getThrowableProxy() == null
-                    ? ""
-                    : "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy());
-            lines.add(event.getLevel() + " " + event.getLoggerName() + " " + event.getFormattedMessage() + error);
+            String error = event.getThrowableProxy() instanceof ThrowableProxy proxy
+                    ? "\n" + String.join("\n", SafeLog.stackTrace(proxy.getThrowable()))
+                    : "";
+            String fields = event.getKeyValuePairs() == null ? "" : " " + event.getKeyValuePairs();
+            lines.add(event.getLevel() + " " + event.getLoggerName() + " " + event.getFormattedMessage() + fields
+                    + error);
         }
     };
 
     /** Starts capturing. */
     public CapturedLog() {
+        this(Level.INFO);
+    }
+
+    /** Starts capturing, with another level for our own loggers. */
+    public CapturedLog(Level ownLevel) {
         appender.setContext(root.getLoggerContext());
         appender.start();
         root.setLevel(Level.INFO);
-        own.setLevel(Level.INFO);
+        own.setLevel(ownLevel);
         root.addAppender(appender);
     }
 

@@ -68,7 +68,7 @@ public class IdempotencyTest {
 
     @Test
     void rejectedStrictUnlikeIsReplayedEvenIfThePostIsLikedSince() {
-        String[] strictly = {KEY, "k", "Prefer", "handling=strict"};
+        String[] strictly = {KEY, "k", "Prefer", "handling=strict", "X-Request-Id", "same"};
         HttpResponse<String> first = running.unlike("p", "u", strictly);
         running.like("p", "u");
         HttpResponse<String> again = running.unlike("p", "u", strictly);

@@ -15,7 +15,7 @@ import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.http.server.Problems;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.ForwardFrame;
@@ -234,7 +234,7 @@ public final class RemoteWrites implements Writes {
      * @return never fails; a rejection is part of the response
      * @throws ServiceException if this process was paused, so that the age of the tap is unknown
      */
-    public CompletableFuture<TapReply> sendTap(TapRequest request, String keyName) {
+    public CompletableFuture<TapReply> sendTap(TapRequest request, String keyName, RequestContext context) {
         if (!isAgeKnown(request.age())) {
             throw ageUnknown();
         }
@@ -243,7 +243,7 @@ public final class RemoteWrites implements Writes {
         Write write = new Write(
                 key,
                 request.dependsOnKey(),
-                ForwardedTaps.encode(request, keyName),
+                ForwardedTaps.encode(request, keyName, context),
                 tap -> Call.newBuilder()
                         .setTap(ForwardFrame.newBuilder()
                                 .setUser(request.user())
@@ -276,7 +276,7 @@ public final class RemoteWrites implements Writes {
         if (CellResponses.cause(failure) instanceof ServiceException problem) {
             return problem;
         }
-        SafeLog.error(LOG, "A write failed", CellResponses.cause(failure));
+        LOG.error("A write failed", CellResponses.cause(failure));
         return WriteErrors.outcomeUnknown("internal error; see the gateway's log");
     }
 
@@ -323,7 +323,7 @@ public final class RemoteWrites implements Writes {
         return new Write(
                 pending.key(),
                 request.dependsOnKey(),
-                ForwardedTaps.encode(request, "key"),
+                ForwardedTaps.encode(request, "key", pending.context()),
                 encoded -> Call.newBuilder().setWrite(write.setTap(encoded)),
                 OVERLOAD_TIMEOUT_NANOS);
     }

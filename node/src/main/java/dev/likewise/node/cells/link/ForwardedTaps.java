@@ -6,8 +6,10 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardedTap;
+import dev.likewise.replication.proto.RequestOrigin;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.wire.CellFrames;
@@ -21,7 +23,7 @@ public final class ForwardedTaps {
     /**
      * @param keyName the name of the idempotency key, for error messages; not empty
      */
-    public static ForwardedTap.Builder encode(TapRequest tap, String keyName) {
+    public static ForwardedTap.Builder encode(TapRequest tap, String keyName, RequestContext context) {
         ForwardedTap.Builder sent = ForwardedTap.newBuilder()
                 .setSubject(tap.key().subject().qualifiedId())
                 .setRelation(tap.key().subject().relation().id() - 1)
@@ -34,6 +36,9 @@ public final class ForwardedTaps {
                 .setPredecessor(tap.age().predecessor().packed())
                 .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(
                         System.nanoTime() - tap.age().readAt()));
+        if (!context.id().isEmpty()) {
+            sent.setOrigin(context.toOrigin());
+        }
         if (tap.lastTap() != null) {
             sent.setSessionTime(tap.lastTap().time().packed())
                     .setSessionLiked(tap.lastTap().liked())
@@ -81,6 +86,13 @@ public final class ForwardedTaps {
                 fence,
                 received.hasReaction() ? received.getReaction() : TapRequest.NO_REACTION,
                 received.getReactionImplied());
+    }
+
+    /** Returns what identifies a forwarded request in logs. */
+    public static RequestOrigin originOf(ForwardFrame request) {
+        return request.hasTap()
+                ? request.getTap().getOrigin()
+                : request.getRead().getOrigin();
     }
 
     /** Returns the client to which the receiver of a forwarded request charges its work. */

@@ -18,6 +18,7 @@ import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.ElementsCall;
@@ -55,6 +56,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
     private final Services services;
     private final GatewayLinks.Link link;
     private final Call call;
+    private final RequestContext context;
 
     GatewayCall(
             GatewayLinks gateways,
@@ -67,6 +69,15 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         this.services = services;
         this.link = link;
         this.call = call;
+        this.context = RequestContext.forwarded(
+                call.hasWrite()
+                        ? call.getWrite().getTap().getOrigin()
+                        : ForwardedTaps.originOf(call.hasTap() ? call.getTap() : call.getRequest()));
+    }
+
+    @Override
+    public RequestContext context() {
+        return context;
     }
 
     /**

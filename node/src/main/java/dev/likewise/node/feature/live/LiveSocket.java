@@ -28,6 +28,7 @@ import dev.likewise.node.service.TapCounters;
 import dev.likewise.node.service.TapCounters.Via;
 import dev.likewise.node.service.TapResponse;
 import dev.likewise.node.service.TapService;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
@@ -103,6 +104,11 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
         this.credentials = services.credentials();
         this.request = request;
         this.anonymous = anonymous && request.caller().user() == null;
+    }
+
+    @Override
+    public RequestContext context() {
+        return request.context();
     }
 
     @Override

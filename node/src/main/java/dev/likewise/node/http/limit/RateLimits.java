@@ -143,6 +143,11 @@ public final class RateLimits implements Monitored {
         return addressOf(request).address();
     }
 
+    /** Like {@link #clientOf(Request)}, for a request that may have no route. */
+    public InetAddress clientOf(InetAddress peer, HttpHeaders headers) {
+        return ClientAddress.of(peer, headers, settings.trustedProxies()).address();
+    }
+
     private ClientAddress addressOf(Request request) {
         return ClientAddress.of(request.client(), request.headers(), settings.trustedProxies());
     }

@@ -1,6 +1,5 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.security.SafeLog;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -106,7 +105,7 @@ public final class ClientGroup<T> {
             try {
                 what.accept(member);
             } catch (RuntimeException e) {
-                SafeLog.error(LOG, "A push to one client failed", e);
+                LOG.error("A push to one client failed", e);
             }
         }
     }

@@ -5,7 +5,6 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Evictable.Activity;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Limits.Timeouts;
-import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.work.Supervisor;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -214,7 +213,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes at once. Logs only what is not the client's fault, so that scanners cannot fill the log. */
     void fail(Throwable cause) {
         if (!isClientsFault(cause)) {
-            SafeLog.warn(LOG, "A connection failed", cause);
+            LOG.warn("A connection failed", cause);
         }
         closeNow();
     }

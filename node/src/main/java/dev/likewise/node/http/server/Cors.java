@@ -22,13 +22,13 @@ public final class Cors {
     private static final String ANY = "*";
     private static final String EXPOSED = "Date, Likewise-Session, Likewise-Region, Likewise-Node, ETag, Retry-After,"
             + " Preference-Applied, Idempotent-Replayed, Likewise-Cursor, Likewise-More, Likewise-Behind-Cursor,"
-            + " Likewise-Missing-Cells, Likewise-Unreadable-Rows, WWW-Authenticate, Allow";
+            + " Likewise-Missing-Cells, Likewise-Unreadable-Rows, WWW-Authenticate, Allow, X-Request-Id";
     private static final HeaderBlock PREFLIGHT = HeaderBlock.of(
             "Access-Control-Allow-Methods",
             "GET, HEAD, POST, PUT, PATCH, DELETE",
             "Access-Control-Allow-Headers",
             "Authorization, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Likewise-Session,"
-                    + " Likewise-Tap-Age, Likewise-Tap-Before, Likewise-Tap-Time, Prefer, X-User-Id",
+                    + " Likewise-Tap-Age, Likewise-Tap-Before, Likewise-Tap-Time, Prefer, X-Request-Id, X-User-Id",
             "Access-Control-Max-Age",
             "600");
 

@@ -7,6 +7,7 @@ import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.http.server.Problems.ProtocolError;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -15,6 +16,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
@@ -160,19 +162,20 @@ public final class Dispatcher {
     }
 
     /** @throws ServiceException if the request has no route or is rejected */
-    Request open(HttpRequest head, Connection connection) {
+    Request open(HttpRequest head, Connection connection, RequestContext context) {
         gate.beforeRouting(connection.client(), head.headers());
         Request.Target target = Request.Target.parse(head.uri());
         Mount.MountPoint mountPoint = mount.find(target.path(), connection.client());
         if (mountPoint == null) {
-            return route(head, target, connection, connection.server());
+            return route(head, target, connection, connection.server(), context);
         }
         Dispatcher other = mountPoint.server().dispatcher();
         other.gate.beforeRouting(connection.client(), head.headers());
-        return other.route(head, target.at(mountPoint.path()), connection, mountPoint.server());
+        return other.route(head, target.at(mountPoint.path()), connection, mountPoint.server(), context);
     }
 
-    private Request route(HttpRequest head, Request.Target target, Connection connection, HttpServer server) {
+    private Request route(
+            HttpRequest head, Request.Target target, Connection connection, HttpServer server, RequestContext context) {
         Router.Match match = router.find(target.path());
         if (match == null || match.resource().template().startsWith(FOR_GATEWAYS)) {
             throw new ServiceException(ErrorCode.NOT_FOUND, "no such path");
@@ -182,10 +185,22 @@ public final class Dispatcher {
                         .exemptFromPrivateReads()
                 : match.resource().spec(head.method());
         Request request = new Request(head, target, spec, match, connection.client(), connection.readAfter(), server);
+        request.setContext(context);
         gate.check(request);
         requireAccepted(request, spec);
         spec.route().admit(request);
         return request;
+    }
+
+    /** Returns the path template for a request that may have been rejected before or during routing. */
+    Optional<String> templateOf(HttpRequest head) {
+        try {
+            return Optional.ofNullable(
+                            router.find(Request.Target.parse(head.uri()).path()))
+                    .map(match -> match.resource().template());
+        } catch (ServiceException malformed) {
+            return Optional.empty();
+        }
     }
 
     private static void requireAccepted(Request request, RouteSpec spec) {
@@ -275,6 +290,7 @@ public final class Dispatcher {
                 server);
         request.setCaller(Caller.of(user, read));
         request.setForwarded(read);
+        request.setContext(responder.context());
         request.spec().route().admit(request);
         request.spec().route().handle(request, responder);
     }

@@ -20,6 +20,7 @@ public final class HeaderBlock {
     private final List<String> namesAndValues;
     private final byte[] http1;
     private final AsciiString[] http2;
+    private final boolean publiclyCacheable;
 
     private HeaderBlock(List<String> namesAndValues) {
         this.namesAndValues = namesAndValues;
@@ -28,18 +29,20 @@ public final class HeaderBlock {
             http2[i] = AsciiString.of(namesAndValues.get(i)).toLowerCase();
             http2[i + 1] = AsciiString.of(namesAndValues.get(i + 1));
         }
-        this.http1 = appendLines(new StringBuilder(), namesAndValues).toString().getBytes(StandardCharsets.US_ASCII);
-    }
-
-    /** Appends headers as lines of HTTP/1.1, and returns the builder. */
-    static StringBuilder appendLines(StringBuilder lines, List<String> namesAndValues) {
+        StringBuilder lines = new StringBuilder();
         for (int i = 0; i < namesAndValues.size(); i += 2) {
             lines.append(namesAndValues.get(i))
                     .append(": ")
                     .append(namesAndValues.get(i + 1))
                     .append("\r\n");
         }
-        return lines;
+        this.http1 = lines.toString().getBytes(StandardCharsets.US_ASCII);
+        this.publiclyCacheable = lines.indexOf("Cache-Control: public") >= 0;
+    }
+
+    /** Whether these headers let a shared cache send the response to other clients. */
+    boolean isPubliclyCacheable() {
+        return publiclyCacheable;
     }
 
     /** @param namesAndValues name, value, name, value; all in printable ASCII */

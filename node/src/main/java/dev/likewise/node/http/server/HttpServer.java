@@ -76,6 +76,7 @@ public final class HttpServer implements AutoCloseable {
     private final Optional<Tls> tls;
     private final Map<EventExecutor, Connection.Sweeper> sweepers = new HashMap<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private RequestReporter reporter = RequestReporter.DIRECT;
     private volatile Channel listening;
     private volatile CachedHeaders cachedHeaders;
     private volatile boolean shutdownAnnounced;
@@ -107,6 +108,16 @@ public final class HttpServer implements AutoCloseable {
         // Every loop sweeps from the start, so that the queueing time of its very first request is known too.
         loops.group.forEach(loop ->
                 sweepers.put(loop, Connection.Sweeper.start(loop, timeouts.sweepMillis(), nanos, loops.supervisor)));
+    }
+
+    /** Sets how requests are reported, and returns this server. Call it before {@link #bind}. */
+    public HttpServer reportingTo(RequestReporter given) {
+        reporter = given;
+        return this;
+    }
+
+    RequestReporter reporter() {
+        return reporter;
     }
 
     /**

@@ -21,21 +21,24 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * @param common the headers of all of a server's responses
  * @param cors the headers for the request's origin
+ * @param requestId empty to omit the header
  * @param withBody false in response to {@code HEAD}
  */
-record OutgoingResponse(Response response, HeaderBlock common, HeaderBlock cors, Framing framing, boolean withBody) {
+record OutgoingResponse(
+        Response response, HeaderBlock common, HeaderBlock cors, String requestId, Framing framing, boolean withBody) {
     /** The interim response to {@code Expect: 100-continue}. */
     static final OutgoingResponse CONTINUE = new OutgoingResponse(
             Response.empty(HttpResponseStatus.CONTINUE, HeaderBlock.EMPTY),
             HeaderBlock.EMPTY,
             HeaderBlock.EMPTY,
+            "",
             Framing.PERSISTENT,
             false);
 
     private static final Map<HttpResponseStatus, byte[]> STATUS_LINES = new ConcurrentHashMap<>();
 
-    /** Enough for a session token with one tap and the content length. The builder grows if necessary. */
-    private static final int TYPICAL_OWN_BYTES = 128;
+    /** Enough for a session token with one tap, a request id and the content length. The buffer grows if necessary. */
+    private static final int TYPICAL_OWN_BYTES = 192;
 
     /** How an HTTP/1.1 client finds the end of the response, and whether the connection stays open after it. */
     enum Framing {
@@ -93,30 +96,36 @@ record OutgoingResponse(Response response, HeaderBlock common, HeaderBlock cors,
     ByteBuf toHttp1(ByteBufAllocator allocator, boolean withContent) {
         byte[] statusLine = STATUS_LINES.computeIfAbsent(
                 response.status(), status -> JsonBytes.ascii("HTTP/1.1 " + status + "\r\n"));
-        byte[] own = ownLines();
         int contentBytes = withContent ? contentBytes() : 0;
         ByteBuf out = allocator.ioBuffer(statusLine.length
                 + common.http1Bytes()
                 + cors.http1Bytes()
                 + framing.headers.http1Bytes()
                 + response.fixed().http1Bytes()
-                + own.length
+                + TYPICAL_OWN_BYTES
                 + contentBytes);
         out.writeBytes(statusLine);
         common.writeTo(out);
         cors.writeTo(out);
         framing.headers.writeTo(out);
         response.fixed().writeTo(out);
-        return out.writeBytes(own).writeBytes(response.array(), 0, contentBytes);
+        List<String> extra = response.extra();
+        for (int i = 0; i < extra.size(); i += 2) {
+            writeLine(out, extra.get(i), extra.get(i + 1));
+        }
+        if (!requestId.isEmpty()) {
+            writeLine(out, "X-Request-Id", requestId);
+        }
+        if (hasLength()) {
+            writeLine(out, "Content-Length", Integer.toString(response.length()));
+        }
+        return out.writeByte('\r').writeByte('\n').writeBytes(response.array(), 0, contentBytes);
     }
 
-    /** Encodes the headers that only this response has, and the empty line after them. */
-    private byte[] ownLines() {
-        StringBuilder lines = HeaderBlock.appendLines(new StringBuilder(TYPICAL_OWN_BYTES), response.extra());
-        if (hasLength()) {
-            lines.append("Content-Length: ").append(response.length()).append("\r\n");
-        }
-        return lines.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
+    private static void writeLine(ByteBuf out, String name, String value) {
+        out.writeCharSequence(name, StandardCharsets.US_ASCII);
+        out.writeByte(':').writeByte(' ').writeCharSequence(value, StandardCharsets.US_ASCII);
+        out.writeByte('\r').writeByte('\n');
     }
 
     /** Returns the status and the headers for HTTP/2. */
@@ -129,6 +138,9 @@ record OutgoingResponse(Response response, HeaderBlock common, HeaderBlock cors,
         List<String> extra = response.extra();
         for (int i = 0; i < extra.size(); i += 2) {
             HeaderBlock.add(headers, AsciiString.of(extra.get(i)).toLowerCase(), AsciiString.of(extra.get(i + 1)));
+        }
+        if (!requestId.isEmpty()) {
+            headers.add(HeaderNames.REQUEST_ID, requestId);
         }
         return hasLength() ? headers.addInt(HttpHeaderNames.CONTENT_LENGTH, response.length()) : headers;
     }

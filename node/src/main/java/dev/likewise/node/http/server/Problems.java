@@ -4,6 +4,7 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.Problem;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Comparator;
@@ -120,10 +121,13 @@ public final class Problems {
         return problem instanceof HttpException http ? http.headers() : List.of();
     }
 
-    public static Response response(ServiceException problem) {
+    static Response response(ServiceException problem, RequestContext request) {
+        JsonBytes json = members(new JsonBytes(TYPICAL_BYTES), problem);
+        if (!request.id().isEmpty()) {
+            json.plain(",\"request_id\":").string(request.id());
+        }
         HttpResponseStatus status = HttpResponseStatus.valueOf(typeOf(problem).status());
-        Response response = Response.of(status, HEADERS, json(new JsonBytes(TYPICAL_BYTES), problem))
-                .shed(problem.shed());
+        Response response = Response.of(status, HEADERS, json.raw('}')).shed(problem.shed());
         if (problem.retrySeconds() > 0) {
             response.with("Retry-After", Integer.toString(problem.retrySeconds()));
         }
@@ -133,8 +137,11 @@ public final class Problems {
 
     /** Appends the problem as a JSON object. */
     public static JsonBytes json(JsonBytes json, ServiceException problem) {
-        json.plain("{\"type\":").string(typeOf(problem).uri());
-        return describe(json, problem).raw('}');
+        return members(json, problem).raw('}');
+    }
+
+    private static JsonBytes members(JsonBytes json, ServiceException problem) {
+        return describe(json.plain("{\"type\":").string(typeOf(problem).uri()), problem);
     }
 
     /** Appends all members except {@code type} to an open object that already has a member. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -41,6 +42,7 @@ public final class Request {
     private final HttpHeaders headers;
     private final InetAddress client;
     private final HttpServer server;
+    private RequestContext context = RequestContext.NONE;
     private Age arrival;
     private volatile Client chargedTo;
     private Caller caller = Caller.ANONYMOUS;
@@ -66,6 +68,20 @@ public final class Request {
         this.server = server;
         this.arrival = new Age(0, readAfter, begun);
         this.chargedTo = client == null ? Client.TRUSTED : server.budgets().clientOf(client);
+    }
+
+    /** Returns the value of {@code X-Request-Id}: the caller's if it is well-formed, and otherwise a random one. */
+    public String id() {
+        return context.id();
+    }
+
+    /** Returns what identifies this request in logs. */
+    public RequestContext context() {
+        return context;
+    }
+
+    void setContext(RequestContext given) {
+        context = given;
     }
 
     public HttpMethod method() {
@@ -187,6 +203,7 @@ public final class Request {
                 .addAllScopes(caller.scopes())
                 .setTrusted(caller.trusted())
                 .setDelegated(caller.delegated())
+                .setOrigin(context.toOrigin())
                 .build();
     }
 

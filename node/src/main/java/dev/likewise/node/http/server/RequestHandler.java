@@ -10,6 +10,7 @@ import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.OutgoingResponse.Framing;
 import dev.likewise.node.http.server.Problems.ProtocolError;
+import dev.likewise.node.telemetry.RequestContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -122,7 +123,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         }
         exchange.expectsContinue = expect != null && HttpUtil.is100ContinueExpected(head);
         try {
-            exchange.request = server.dispatcher().open(head, connection);
+            exchange.request = server.dispatcher().open(head, connection, exchange.requestContext);
             ServiceException.throwIfPresent(exchange.headLease.transferTo(exchange.request.chargedTo()));
         } catch (ServiceException problem) {
             exchange.rejectAfterBody(problem);
@@ -359,6 +360,11 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 server.budgets().of(Resource.REQUEST_BYTES).lease(connection.chargedTo(), this);
         private final Lease responseLease =
                 server.budgets().of(Resource.RESPONSE_BYTES).lease(connection.chargedTo(), this);
+        private final RequestContext requestContext;
+
+        /** {@code null} if the request is not reported, or has been. */
+        private RequestReporter.Report report;
+
         /** {@code null} if the request reaches no route. */
         private Request request;
 
@@ -385,6 +391,8 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         Exchange(HttpRequest head) {
             this.head = head;
             this.last = !HttpUtil.isKeepAlive(head);
+            this.requestContext = RequestContext.accepting(head.headers().get(HeaderNames.REQUEST_ID));
+            this.report = server.reporter().open(head, connection);
         }
 
         /** The server whose rules apply, see {@link Dispatcher.Mount}. */
@@ -406,7 +414,16 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
         OutgoingResponse outgoing(Framing framing) {
             HeaderBlock cors = server.dispatcher().cors().forRequest(head.headers());
-            return new OutgoingResponse(response, response.common(owner().commonHeaders()), cors, framing, wantsBody());
+            // A shared cache would show one caller's text to all others, and that caller knows its own id anyway.
+            boolean omitsId = response.fixed().isPubliclyCacheable()
+                    && requestContext.id().equals(head.headers().get(HeaderNames.REQUEST_ID));
+            return new OutgoingResponse(
+                    response,
+                    response.common(owner().commonHeaders()),
+                    cors,
+                    omitsId ? "" : requestContext.id(),
+                    framing,
+                    wantsBody());
         }
 
         void add(ByteBuf part) {
@@ -467,6 +484,11 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             @Override
             public Client chargedTo() {
                 return request.chargedTo();
+            }
+
+            @Override
+            public RequestContext context() {
+                return requestContext;
             }
 
             @Override
@@ -542,10 +564,23 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
         /** Returns everything to the budgets. May be called again. */
         void release() {
+            finishReport(RequestReporter.ABANDONED, 0);
             setWorking(false);
             releaseBody();
             headLease.release();
             responseLease.release();
+        }
+
+        private void finishReport(int status, int bodyBytes) {
+            if (report != null) {
+                report.finish(requestContext, request, status, bodyBytes);
+                report = null;
+            }
+        }
+
+        @Override
+        public RequestContext context() {
+            return requestContext;
         }
 
         @Override
@@ -582,12 +617,15 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         private Response unsent(Rejection rejection) {
             ServiceException why = ServiceException.of(rejection);
             return Problems.response(
-                    hasEffects() ? new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage()) : why);
+                    hasEffects() ? new ServiceException(ErrorCode.OUTCOME_UNKNOWN, why.getMessage()) : why,
+                    requestContext);
         }
 
         private void deliver(Response given) {
             if (response != null) {
-                LOG.warn("A request got two responses: {}, then {}", response.status(), given.status());
+                requestContext
+                        .addTo(LOG.atWarn())
+                        .log("A request got two responses: {}, then {}", response.status(), given.status());
                 responseLease.release();
                 return;
             }
@@ -595,6 +633,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             setWorking(false);
             releaseBody();
             owner().dispatcher().responded(request, given);
+            finishReport(given.status().code(), wantsBody() ? given.length() : 0);
             if (dropped) {
                 release();
             }

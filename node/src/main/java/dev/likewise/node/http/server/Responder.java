@@ -18,7 +18,7 @@ public interface Responder extends Requester {
     /** Responds with a problem. */
     @Override
     default void reject(ServiceException problem) {
-        respond(Problems.response(problem));
+        respond(Problems.response(problem, context()));
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.likewise.node.http.server;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Problems.ProtocolError;
-import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -309,7 +308,7 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         } else if (Connection.isClientsFault(cause)) {
             ctx.close();
         } else {
-            SafeLog.error(LOG, "A WebSocket failed", cause);
+            LOG.error("A WebSocket failed", cause);
             close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
         }
     }

@@ -6,6 +6,7 @@ import dev.likewise.node.host.Observability;
 import dev.likewise.node.host.Observability.Scraper;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.runtime.engine.EngineListener;
+import dev.likewise.node.telemetry.LogStream;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
@@ -83,6 +84,10 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
     private static MetricWriter collect(Monitored components, Clock clock) {
         MetricWriter out = new MetricWriter(clock.instant());
         components.writeMetrics(out);
+        out.counter(
+                        "likewise_logging_dropped_total",
+                        "Log entries that were dropped because standard error was blocked or failed, by log.")
+                .each("log", LogStream.DROPPED);
         return out;
     }
 

@@ -5,7 +5,6 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.engine.StoreRecovery.Generation;
-import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.region.Durability;
@@ -247,7 +246,7 @@ final class GroupCommit implements Effects {
             try {
                 completion.accept(item);
             } catch (RuntimeException e) {
-                SafeLog.error(LOG, "The completion handler of a write failed; continuing with the others", e);
+                LOG.error("The completion handler of a write failed; continuing with the others", e);
             }
         }
     }

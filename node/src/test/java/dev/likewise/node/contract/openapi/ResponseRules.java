@@ -24,7 +24,8 @@ public final class ResponseRules {
             "likewise-node",
             "likewise-region",
             "transfer-encoding",
-            "vary");
+            "vary",
+            "x-request-id");
 
     private final ApiDocument document;
     private final StrictSchemas schemas;

@@ -2,9 +2,11 @@ package dev.likewise.node.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import com.sun.net.httpserver.HttpServer;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.RateSettings;
 import dev.likewise.node.contract.CommentCases;
@@ -24,7 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever clients send, no user id, post id, token or user text appears in the log at INFO and above. */
+/** Whatever clients send, no user id, post id, token or user text appears in the log or in the access log. */
 public class LoggedRequestsTest {
     private static final String USER = "zq7-ann-of-the-log";
     private static final String POST = "zq7-sunrise-of-the-log";
@@ -33,7 +35,7 @@ public class LoggedRequestsTest {
     private static final String WORDS = "zq7-words-of-the-log";
     private static final String WHO = "?user=" + USER;
 
-    private final CapturedLog log = new CapturedLog();
+    private final CapturedLog log = new CapturedLog(Level.TRACE);
 
     @AfterEach
     void stop() {
@@ -188,6 +190,44 @@ public class LoggedRequestsTest {
 
     private static HttpResponse<String> bearer(RunningNode running, String token) {
         return running.call("POST", running.uri(LIKES), "", "Authorization", "Bearer " + token);
+    }
+
+    @Test
+    void accessLogHasTheRouteInsteadOfThePathEvenForEarlyRejections() {
+        try (RunningNode running = new RunningNode(TestSettings.with(
+                AuthSettings.NONE, TestSettings.rates(0, 0, List.of(AddressBlock.parse("127.0.0.1/32")))))) {
+            running.like(POST, USER, "X-Request-Id", "liked", "X-Forwarded-For", "192.0.2.7");
+            running.call(WORDS, running.uri(LIKES + WHO), "", "X-Request-Id", "no-method");
+            running.get("/" + WORDS, "X-Request-Id", "no-path");
+        }
+        assertThat(accessEntry("liked"))
+                .contains("port=\"http\"", "client=\"192.0.2.7\"", "method=\"POST\"", "status=\"201\"")
+                .contains("route=\"/v1/posts/{post}/likes\"", "duration_ms=", "bytes=");
+        assertThat(accessEntry("no-method"))
+                .contains("method=\"_OTHER\"", "route=\"/v1/posts/{post}/likes\"", "status=\"405\"");
+        assertThat(accessEntry("no-path")).contains("route=\"none\"", "status=\"404\"");
+        assertLogIsClean(WORDS);
+    }
+
+    private String accessEntry(String requestId) {
+        List<String> entries = log.lines().stream()
+                .filter(line -> line.startsWith("INFO access ") && line.contains("request_id=\"" + requestId + '"'))
+                .toList();
+        assertThat(entries).hasSize(1);
+        return entries.get(0);
+    }
+
+    /** Through a gateway, the failure is the node's, which must have received the id. */
+    @Test
+    void failureIsLoggedWithTheIdThatItsClientSees() {
+        try (RunningNode running = new RunningNode()) {
+            running.node.readFault = new IllegalArgumentException("a bug");
+            HttpResponse<String> response = running.get(COMMENTS);
+
+            assertStatus(response, 500);
+            String id = response.headers().firstValue("X-Request-Id").orElseThrow();
+            assertThat(log.lines()).anyMatch(line -> line.contains("A request failed [request_id=\"" + id + '"'));
+        }
     }
 
     @Test

@@ -16,7 +16,7 @@ class OutgoingResponseTest {
         Response response = Response.of(status, HeaderBlock.of("Fixed", "3"), new JsonBytes(64).plain("{}"))
                 .with("Upgrade", "websocket");
         return new OutgoingResponse(
-                response, HeaderBlock.of("Common", "1"), HeaderBlock.of("Cors", "2"), Framing.CLOSE, withBody);
+                response, HeaderBlock.of("Common", "1"), HeaderBlock.of("Cors", "2"), "", Framing.CLOSE, withBody);
     }
 
     private static String http1(OutgoingResponse response) {

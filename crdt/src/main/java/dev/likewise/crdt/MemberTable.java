@@ -77,12 +77,25 @@ public final class MemberTable {
         CellState next = cell.with(map);
         UserRange held = cell.held();
         return with(cell.receiver()
+                .filter(receiver -> hasNodeOfNewCell(receiver.name()))
                 .flatMap(receiver -> next.map().entry(next.nameOf(receiver.name())))
                 .filter(entry -> entry.from() == held.middle() && entry.voters().contains(self.toString()))
                 .map(entry -> entry.name().equals(get(self).cell())
                         ? next.narrowedTo(entry.name(), held.halfWith(held.middle()))
                         : next.narrowedTo(cell.name(), held.halfWith(held.from())))
                 .orElse(next));
+    }
+
+    /**
+     * Returns whether a node has joined this cluster in order to become another cell. No map makes a member drop users
+     * without one, because gateways relay maps and could invent them, whereas only an operator can start a node.
+     */
+    public boolean hasNodeOfNewCell(String name) {
+        return !name.equals(cell.name())
+                && active().stream()
+                        .map(this::get)
+                        .anyMatch(member ->
+                                member.addressVersion() > 0 && member.cell().equals(name));
     }
 
     public ClusterId cluster() {

@@ -30,6 +30,25 @@ class MemberTableTest {
     }
 
     @Test
+    void noMapMakesAMemberDropUsersUnlessANodeOfTheNewCellHasJoined() {
+        CellMap first = CellMap.even(Map.of("main", List.of()), cell -> ClusterId.foundedBy(EU));
+        MemberTable table = MemberTable.EMPTY
+                .with(EU, new ClusterMember(1, MOVED.gossip(), MOVED.http(), false, "main"))
+                .with(US, new ClusterMember(1, MOVED.gossip(), MOVED.http(), true, "former"))
+                .with(new CellState(first, "main", UserRange.ALL, UserRange.ALL, UserRange.ALL));
+
+        for (String into : List.of("invented", "former", "main")) {
+            CellMap proposed = first.propose(into, UserRange.ALL.middle(), List.of());
+            CellMap committed =
+                    proposed.commit(proposed.cellOf(UserRange.ALL.middle()).name(), Set.of(EU), 1);
+
+            assertThat(table.withMap(proposed, EU).withMap(committed, EU).cell().held())
+                    .as(into)
+                    .isEqualTo(UserRange.ALL);
+        }
+    }
+
+    @Test
     void onlyAVoterThatKnowsTheSplitCutsOver() {
         ClusterMember ofB = new ClusterMember(2, MOVED.gossip(), MOVED.http(), false, "b");
         CellMap first = CellMap.even(Map.of("main", List.of()), cell -> ClusterId.foundedBy(EU));

@@ -246,12 +246,14 @@ public final class Split {
     private List<String> describeObstacles(MemberTable members) {
         Halves halves = halves(members.cell());
         List<String> obstacles = new ArrayList<>(describeOutsiders(members, halves.from(), halves.into()));
-        for (String half : List.of(halves.from(), halves.into())) {
-            if (members.active().stream()
-                    .noneMatch(member -> members.get(member).cell().equals(half))) {
-                // The other half has the only copy of this half's likes, and must not drop them.
-                obstacles.add("cell " + half + " has no member; start new nodes for it, or abort the split");
-            }
+        // Without members, the other half has the only copy of a half's likes, and must not drop them.
+        String missing = "cell %s has no member; start new nodes for it, or abort the split";
+        if (members.active().stream()
+                .noneMatch(member -> members.get(member).cell().equals(halves.from()))) {
+            obstacles.add(missing.formatted(halves.from()));
+        }
+        if (!members.hasNodeOfNewCell(halves.into())) {
+            obstacles.add(missing.formatted(halves.into()));
         }
         return obstacles;
     }

@@ -4,6 +4,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.CellAssignment;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
@@ -135,6 +136,14 @@ enum CellMutation implements Mutation {
                 }
             }
             return broken;
+        }
+    },
+    /** A node drops the other half on a gateway's word, although no node of the new cell has joined. */
+    CUTOVER_TO_NOBODY(Detector.scenario("gateway-forges-a-split")) {
+        @Override
+        public MemberTable membersForMap(MemberTable correct, String cell, CellMap map) {
+            return correct.with(
+                    ReplicaId.parse("nowhere/nobody/a"), new ClusterMember(1, List.of(), List.of(), false, "b"));
         }
     },
     /** A node confirms each step of a split at once, for example before it has dropped the other half. */

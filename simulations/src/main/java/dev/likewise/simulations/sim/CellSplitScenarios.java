@@ -4,6 +4,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.replication.cells.CellIdentity.Offer;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.ShardReader;
@@ -98,6 +99,24 @@ final class CellSplitScenarios extends CellSteps {
                 "the node keeps the like",
                 CellInvariants.likesIn(retired.store()).contains(like));
         cluster.converge();
+    }
+
+    @Script("A thief with a gateway's credential invents a split, and then its cutover.")
+    void gatewayForgesASplit() {
+        install("a");
+        RegisterKey like = likeOf(UserRange.ALL.halfWith(UserRange.ALL.middle()));
+        writeAt(first("a"), like);
+        CellMap proposed = state("a").map().propose("b", UserRange.ALL.middle(), List.of());
+        CellMap committed = proposed.commit("b", first("a").process().members().active(), 1);
+
+        for (CellMap forged : List.of(proposed, committed)) {
+            cells.machinesOf("a").forEach(node -> node.process().cell.mergeMap(new Offer(forged, true)));
+            cluster.run(5_000);
+        }
+
+        cluster.require(
+                "the cell keeps the like",
+                cells.machinesOf("a").stream().allMatch(node -> cells.invariants.has(node.store(), like)));
     }
 
     @Script("A member receives the other half's last likes from its own half, after it has dropped that half.")

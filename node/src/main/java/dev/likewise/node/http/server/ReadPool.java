@@ -19,9 +19,11 @@ public final class ReadPool implements AutoCloseable {
 
     private static final int BULK_THREADS = 2;
     private static final int BULK_QUEUE_MAX = 8;
+    private static final int MONITORING_QUEUE_MAX = 64;
 
     private final FairExecutor threads;
     private final FairExecutor bulk;
+    private final FairExecutor monitoring;
     private final LongSupplier nanos;
 
     /**
@@ -33,6 +35,8 @@ public final class ReadPool implements AutoCloseable {
         this.nanos = nanos;
         threads = new FairExecutor(supervisor, "read", size, queued);
         bulk = new FairExecutor(supervisor, "bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0));
+        monitoring = new FairExecutor(
+                supervisor, "monitoring", 1, new Budget(Resource.QUEUED_READS, MONITORING_QUEUE_MAX, 0));
     }
 
     /**
@@ -64,6 +68,15 @@ public final class ReadPool implements AutoCloseable {
         }
     }
 
+    /**
+     * Queues a read of the metrics. It has a dedicated thread, because operators need it most when the others are busy.
+     *
+     * @throws ServiceException 503 if 64 such reads are already queued
+     */
+    public void runMonitoring(Requester requester, Runnable task) {
+        ServiceException.throwIfPresent(monitoring.offer(requester.chargedTo(), () -> requester.guard(task)));
+    }
+
     /** Queues a background read, which handles its own errors. Returns {@code false} if the queue is full. */
     public boolean offer(Client client, Runnable reading) {
         return threads.offer(client, reading).isEmpty();
@@ -72,6 +85,7 @@ public final class ReadPool implements AutoCloseable {
     /** Stops accepting reads and waits for the running ones. */
     @Override
     public void close() {
+        monitoring.close();
         bulk.close();
         threads.close();
     }

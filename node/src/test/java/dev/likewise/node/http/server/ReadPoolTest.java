@@ -39,7 +39,7 @@ class ReadPoolTest {
     };
 
     @Test
-    void readIsShedWhenTheQueueIsFull() throws InterruptedException {
+    void readIsShedWhenTheQueueIsFullButMetricsAreStillServed() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
         try (ReadPool pool =
@@ -56,6 +56,9 @@ class ReadPoolTest {
                         assertThat(problem.code()).isEqualTo(ErrorCode.OVERLOADED);
                         assertThat(problem.shed()).isEqualTo(ShedReason.BUDGET);
                     });
+            CountDownLatch scraped = new CountDownLatch(1);
+            pool.runMonitoring(NOBODY, scraped::countDown);
+            scraped.await();
             released.countDown();
         }
     }

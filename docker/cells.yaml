@@ -19,7 +19,7 @@ x-node: &node
     - node
     - --auth=jwt
     - --jwt-secret-file=/run/secrets/jwt
-    - --admin-token-file=/run/secrets/admin
+    - --admin-credentials-file=/run/secrets/admin
     - --gossip-tls-cert-file=/run/secrets/certificate
     - --gossip-tls-key-file=/run/secrets/key
     - --gossip-tls-ca-file=/run/secrets/authority
@@ -36,13 +36,13 @@ x-gateway: &gateway
     - gateway
     - --auth=jwt
     - --jwt-secret-file=/run/secrets/jwt
-    - --admin-token-file=/run/secrets/admin
-    - --cell-token-file=/run/secrets/admin
+    - --admin-credentials-file=/run/secrets/admin
+    - --cell-token-file=/run/secrets/gateway
     - --cell-url=a=http://a-us:7080
     - --cell-url=a=http://a-eu:7080
     - --cell-url=b=http://b-us:7080
     - --cell-url=b=http://b-eu:7080
-  secrets: [jwt, admin]
+  secrets: [jwt, admin, gateway]
 
 # Each cell is a cluster of its own, so a node peers only with the nodes of its own cell.
 services:
@@ -113,7 +113,8 @@ volumes:
 # secrets.sh reads the same variable.
 secrets:
   jwt: {file: "${SECRETS:-secrets}/jwt.secret"}
-  admin: {file: "${SECRETS:-secrets}/admin.token"}
+  admin: {file: "${SECRETS:-secrets}/admin.credentials"}
+  gateway: {file: "${SECRETS:-secrets}/gateway.token"}
   authority: {file: "${SECRETS:-secrets}/authority.pem"}
   us-certificate: {file: "${SECRETS:-secrets}/us.pem"}
   us-key: {file: "${SECRETS:-secrets}/us.key"}

@@ -8,7 +8,7 @@ x-node: &node
     - node
     - --auth=jwt
     - --jwt-secret-file=/run/secrets/jwt
-    - --admin-token-file=/run/secrets/admin
+    - --admin-credentials-file=/run/secrets/admin
     - --gossip-tls-cert-file=/run/secrets/certificate
     - --gossip-tls-key-file=/run/secrets/key
     - --gossip-tls-ca-file=/run/secrets/authority
@@ -158,7 +158,7 @@ services:
     volumes: ["./prometheus:/etc/prometheus:ro", "prometheus:/prometheus"]
     ports: ["127.0.0.1:9090:9090"]
     networks: [us, eu, ap, watch]
-    secrets: [admin]
+    secrets: [metrics]
     restart: unless-stopped
 
   # docker compose --profile grafana up -d
@@ -246,7 +246,8 @@ networks:
 
 secrets:
   jwt: {file: secrets/jwt.secret}
-  admin: {file: secrets/admin.token}
+  admin: {file: secrets/admin.credentials}
+  metrics: {file: secrets/metrics.token}
   kafka: {file: secrets/kafka.properties}
   authority: {file: secrets/authority.pem}
   us-certificate: {file: secrets/us.pem}

@@ -27,7 +27,12 @@ for region; do
     rm "$region.ext"
 done
 [ -f jwt.secret ] || openssl rand -hex 32 >jwt.secret
-[ -f admin.token ] || openssl rand -hex 32 >admin.token
+# Does what `likewise credential` does, so that the script needs no Java.
+for role in admin metrics gateway; do
+    [ -f $role.token ] || openssl rand -hex 32 >$role.token
+    line="$role $role sha256:$(tr -d '\n' <$role.token | openssl dgst -sha256 -r | cut -d ' ' -f 1)"
+    grep -qsxF "$line" admin.credentials || echo "$line" >>admin.credentials
+done
 # An HS256 token with which the Kafka connector reads the changes. It is valid for 90 days, as the certificates are.
 base64url() { openssl base64 -A | tr '+/' '-_' | tr -d =; }
 claims=$(printf '{"sub":"kafka","scope":"events:everything","exp":%d}' $(($(date +%s) + 90 * 86400)) | base64url)
@@ -37,4 +42,4 @@ echo "likewise.token=$signed.$(printf %s "$signed" | openssl dgst -sha256 -binar
 # The node in a container runs as another user and must read the files. Other users cannot enter the directory.
 chmod 644 -- *
 chmod 600 authority.key
-echo "in $directory: authority.pem, jwt.secret, admin.token, kafka.properties, and a certificate and key for: $*"
+echo "in $directory: authority.pem, jwt.secret, admin.credentials, its three tokens, kafka.properties, and a certificate and key for: $*"

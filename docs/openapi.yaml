@@ -12,8 +12,8 @@ info:
 
     **Authentication.** With the setting `auth jwt` or `auth visitor`, send a bearer token; public reads need none. With
     `auth none`, as in `likewise dev`, name the user in `X-User-Id`. Scopes are then not checked, and a request with a
-    foreign `Host` or `Origin` receives a 403. The admin port requires the token from `admin-token-file`, if that is
-    set. With `private-reads`, every operation on the public port requires a token, unless it is marked
+    foreign `Host` or `Origin` receives a 403. With `admin-credentials-file`, the admin port requires a token
+    with one of the operation's roles. With `private-reads`, every operation on the public port requires a token, unless it is marked
     `x-exempt-from-private-reads`.
 
     **Errors** are problem details (RFC 9457). The `default` response of an operation covers the statuses that any
@@ -69,7 +69,7 @@ tags:
   - name: "Admin: data"
     description: Backups, imports, erasure and audits.
   - name: "Admin: moderation"
-    description: Moderation with the admin token instead of a scope.
+    description: The same moderation on the admin port, for the role `moderator`.
   - name: "Admin: fault injection"
     description: >-
       Network, clock and disk faults for testing. Available only under `likewise dev` or with the setting `chaos`.
@@ -425,6 +425,11 @@ paths:
     get:
       operationId: changes
       tags: [Change feed]
+      x-also-on-admin-port: true
+      security:
+        - {}
+        - token: []
+        - adminToken: [feed]
       summary: Read the changes after a cursor
       description: |
         Any node serves the writes of the whole cluster, and a cursor is valid at every node. If two lines have the same
@@ -488,6 +493,11 @@ paths:
     post:
       operationId: changesAfter
       tags: [Change feed]
+      x-also-on-admin-port: true
+      security:
+        - {}
+        - token: []
+        - adminToken: [feed]
       summary: Read changes, with the cursor in the body
       description: |
         Returns the same page as `GET /v1/changes`. Use it if the cursor is too long for a request line.
@@ -526,6 +536,11 @@ paths:
     get:
       operationId: changeRanges
       tags: [Change feed]
+      x-also-on-admin-port: true
+      security:
+        - {}
+        - token: []
+        - adminToken: [feed]
       summary: List the user ranges that consumers can read in parallel
       description: |
         Returns one range for each cell. A range remains valid at gateways after its cell has split. A node that owns
@@ -567,14 +582,14 @@ paths:
       security:
         - {}
         - token: []
-        - adminToken: []
+        - adminToken: [feed]
       summary: Export all likes or counts
       description: |
         Read pages until `Likewise-More` is false, and pass the cursor of the last page to `/v1/changes`. An export
         replaces everything that the consumer knew before.
 
-        Requires the scope `events:read`, or `events:everything` for `of=everything`. On a node's admin port, the admin
-        token replaces all scopes.
+        Requires the scope `events:read`, or `events:everything` for `of=everything`. On the admin port, the role `feed`
+        replaces both scopes.
       parameters:
         - $ref: "#/components/parameters/feedContent"
         - name: cell
@@ -644,7 +659,7 @@ paths:
       security:
         - {}
         - token: []
-        - adminToken: []
+        - adminToken: [feed]
       summary: Export, with the cursor in the body
       description: |
         Returns the same page as `GET /v1/export`. Use it if the cursor is too long for a request line.
@@ -1056,7 +1071,7 @@ paths:
       security:
         - {}
         - token: []
-        - adminToken: []
+        - adminToken: [operator]
       summary: List the most liked posts of the last minute
       description: |
         Covers all regions and omits posts with hidden counts. Requires the scope `trending:read`, unless the setting
@@ -2341,6 +2356,7 @@ paths:
     get:
       operationId: ping
       tags: [Discovery]
+      x-also-on-admin-port: true
       x-exempt-from-private-reads: true
       summary: Measure the latency to a node
       description: Clients use this empty response to find the nearest node.
@@ -2597,7 +2613,8 @@ paths:
       tags: ["Admin: status"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [metrics]
+        - adminToken: [operator]
       summary: Get Prometheus metrics
       description: See `docs/reference/metrics.md`.
       responses:
@@ -2620,7 +2637,8 @@ paths:
       tags: ["Admin: status"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
+        - adminToken: [feed]
       summary: Get the status of the node
       description: >-
         A gateway responds with different fields: `gateway` (its name), `region`, `ready`, `healthy`, `reasons`,
@@ -2643,7 +2661,7 @@ paths:
       tags: ["Admin: cluster"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: List the node's links and replication lag
       responses:
         "200":
@@ -2662,7 +2680,7 @@ paths:
       tags: ["Admin: status"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get the health of the cluster
       description: Reports the current health issues, whether data is at risk, and the commands that resolve them.
       responses:
@@ -2682,7 +2700,7 @@ paths:
       tags: ["Admin: status"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get key performance figures
       description: Returns the figures that `likewise status` shows.
       responses:
@@ -2702,7 +2720,7 @@ paths:
       tags: ["Admin: cluster"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: List the current and former cluster members
       responses:
         "200":
@@ -2721,7 +2739,8 @@ paths:
       tags: ["Admin: cells"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
+        - adminToken: [feed]
       summary: Get the cell map
       description: Returns this node's copy of the map, and the range of users that the node owns.
       responses:
@@ -2741,7 +2760,7 @@ paths:
       tags: ["Admin: cells"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Replace the URLs of the node's cell
       description: The response is 409 for another cell, and during a split.
       parameters:
@@ -2781,7 +2800,7 @@ paths:
       tags: ["Admin: cluster"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get a digest of each shard
       description: Two nodes with equal vectors have equal digests. The request reads the whole store.
       responses:
@@ -2803,7 +2822,7 @@ paths:
       tags: ["Admin: cells"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [gateway]
       summary: Open a gateway's WebSocket
       description: Internal to Likewise. The binary messages are defined in `cell.proto`.
       responses:
@@ -2847,7 +2866,7 @@ paths:
       tags: ["Admin: status"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get the effective settings
       description: Secrets are masked.
       responses:
@@ -2867,7 +2886,7 @@ paths:
       tags: ["Admin: moderation"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [moderator]
       summary: List the comments that await moderation
       description: Equivalent to `GET /v1/moderation/queue`.
       parameters:
@@ -2890,7 +2909,7 @@ paths:
       tags: ["Admin: moderation"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [moderator]
       summary: Get any comment with its reports
       description: Equivalent to `GET /v1/moderation/comments/{id}`.
       parameters:
@@ -2914,7 +2933,7 @@ paths:
       tags: ["Admin: moderation"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [moderator]
       summary: Set the status of any comment
       description: The response is 409 if the comment is deleted or no longer has the given `version`.
       parameters:
@@ -2946,7 +2965,7 @@ paths:
       tags: ["Admin: cluster"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Remove a replica permanently
       description: >-
         Takes the complete replica id. The response is 200 once a second active member has stored the retirement, and
@@ -2991,7 +3010,7 @@ paths:
       tags: ["Admin: cluster"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Merge this node into another cluster
       description: >-
         Ends a conflict with another cluster, or with a diverged part of this one. The node quarantines its store, copies
@@ -3028,7 +3047,7 @@ paths:
       tags: ["Admin: cluster"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Continue with what a damaged node can read
       description: >-
         The node quarantines its damaged store and recovers the readable writes into a cluster with a new id. The
@@ -3065,7 +3084,7 @@ paths:
       tags: ["Admin: cells"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get the progress of a split
       responses:
         "200":
@@ -3084,7 +3103,7 @@ paths:
       tags: ["Admin: cells"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Split the cell
       description: >-
         Moves the upper half of the cell's users to a new cell, whose nodes must already have joined. See
@@ -3118,7 +3137,7 @@ paths:
       tags: ["Admin: cells"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Abort a split
       description: Asks all members to abort. This succeeds unless one of them has already cut over.
       requestBody:
@@ -3151,7 +3170,7 @@ paths:
       tags: ["Admin: cells"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Replace a lost cell
       description: >-
         Makes this cluster the cell that the node's setting names, and deletes the data of all other users. See
@@ -3185,7 +3204,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Back up the store
       description: >-
         Copies the store to a new directory in `backup-dir` while writes continue, and responds once the copy is
@@ -3222,7 +3241,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Erase users and posts
       description: >-
         Asks all regions to erase up to 1,000 users and 1,000 posts. This cannot be undone. See
@@ -3260,7 +3279,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Verify erasures
       description: >-
         Searches the whole store for the ids behind up to 10,000 erasure proofs, and responds when the search has
@@ -3294,7 +3313,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Import likes, comments and settings
       description: |
         Accepts up to 10,000 lines and 8 MiB, and is idempotent. If a line is invalid, the response is a 400 that names
@@ -3351,7 +3370,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Start an audit
       description: |
         Checks the store against the counting invariants and has what it finds repaired. An
@@ -3418,7 +3437,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get the progress and findings of an audit
       description: The node keeps the last 64 audits until it stops.
       responses:
@@ -3440,7 +3459,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: List all link faults
       responses:
         "200":
@@ -3467,7 +3486,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get the faults of a link
       responses:
         "200":
@@ -3483,7 +3502,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Inject a fault into a link
       description: >-
         Replaces the previous fault in that direction, which is `both` by default. Omitted fields have the values of a
@@ -3512,7 +3531,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Heal a link
       responses:
         "200":
@@ -3531,7 +3550,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get the clock offset
       responses:
         "200":
@@ -3545,7 +3564,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Offset the node's clock
       description: An offset of 0 restores the clock.
       requestBody:
@@ -3571,7 +3590,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [operator]
       summary: Get the disk faults
       responses:
         "200":
@@ -3585,7 +3604,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Make the disk slow or failing
       description: >-
         With `fail`, reads continue, while writes go to another node of the region or receive a 503. Omitted fields have
@@ -3612,7 +3631,7 @@ paths:
       tags: ["Admin: fault injection"]
       security:
         - {}
-        - adminToken: []
+        - adminToken: [admin]
       summary: Heal the disk
       responses:
         "200":
@@ -3635,7 +3654,10 @@ components:
     adminToken:
       type: http
       scheme: bearer
-      description: A token from `admin-token-file`. `/healthz` and `/readyz` do not need it.
+      description: >-
+        A token from `likewise credential`. Each operation lists its roles, and the role `admin` may call all. A JWT with
+        the scope `moderate` has the role `moderator`, and one with `events:read` or `events:everything` the role `feed`.
+        A token with another role receives 403.
   parameters:
     feedContent:
       name: of

@@ -244,6 +244,7 @@
           <include>live.schema.json</include>
           <include>how-to/operate/runbooks/*.md</include>
           <include>how-to/operate/backup-restore.md</include>
+          <include>how-to/operate/access.md</include>
           <include>how-to/operate/certificates.md</include>
           <include>how-to/operate/scaling.md</include>
           <include>how-to/operate/upgrade.md</include>
@@ -335,6 +336,7 @@
                 <include>dev/likewise/node/TestCells*</include>
                 <include>dev/likewise/node/testing/RawClient*</include>
                 <include>dev/likewise/node/testing/TestCertificate*</include>
+                <include>dev/likewise/node/testing/TestCredentials*</include>
                 <include>dev/likewise/node/security/TestAuthority*</include>
                 <include>dev/likewise/node/http/auth/TestTokens*</include>
                 <include>dev/likewise/node/redis/RedisSocket*</include>

@@ -8,9 +8,9 @@ rule_files:
 
 scrape_configs:
   - job_name: likewise
-    # The same admin token that the nodes use.
+    # A token with the role metrics, which can call nothing else.
     authorization:
-      credentials_file: /run/secrets/admin
+      credentials_file: /run/secrets/metrics
     static_configs:
       # Each node, not the balancers: a node reports only its own metrics.
       - targets: ["us-1:7080", "us-2:7080", "eu-1:7080", "eu-2:7080", "ap-1:7080", "ap-2:7080"]

@@ -28,6 +28,7 @@ import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.WaitCommand;
 import dev.likewise.cli.consumer.archive.ArchiveCommand;
 import dev.likewise.cli.consumer.notify.NotifyCommand;
+import dev.likewise.cli.local.CredentialCommand;
 import dev.likewise.cli.local.DemoCommand;
 import dev.likewise.cli.local.DevCommand;
 import dev.likewise.cli.local.GatewayCommand;
@@ -141,6 +142,7 @@ public final class Likewise extends CommandGroup {
         sections.put(
                 "Other",
                 List.of(
+                        command(new CredentialCommand(), "Create a token for the admin port"),
                         command(new TokenCommand(), "Sign a token for development"),
                         command(new CompletionCommand(), "Print a completion script for bash or zsh"),
                         command(new Version(), "Print the version")));

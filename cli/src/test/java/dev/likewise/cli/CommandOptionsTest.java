@@ -72,6 +72,7 @@ class CommandOptionsTest {
             new Use("backup", ADMIN, "name"),
             new Use("import", ADMIN, "DIR/taps.csv"),
             new Use("token", "--user", null),
+            new Use("credential", "", null),
             new Use("node", "", null),
             new Use("gateway", "", null),
             new Use("dev", "", null),

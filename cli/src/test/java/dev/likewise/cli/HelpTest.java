@@ -50,7 +50,10 @@ class HelpTest {
     @MethodSource("examples")
     @Slow
     void eachExampleIsUnderstood(String example) {
-        String[] arguments = example.substring(EXAMPLE.length()).trim().split(" +");
+        String[] arguments = example.substring(EXAMPLE.length())
+                .replaceFirst(" > .*", "")
+                .trim()
+                .split(" +");
 
         assertThatCode(() -> commandLine().parseArgs(arguments)).doesNotThrowAnyException();
     }

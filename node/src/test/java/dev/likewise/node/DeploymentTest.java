@@ -31,7 +31,9 @@ class DeploymentTest {
             NodeConfig.of("c", "r", "n", Path.of("d")).effective().keySet();
     private static final Set<String> MADE_BY_SECRETS = Set.of(
             "jwt.secret",
-            "admin.token",
+            "metrics.token",
+            "gateway.token",
+            "admin.credentials",
             "kafka.properties",
             "authority.pem",
             "us.pem",
@@ -177,8 +179,8 @@ class DeploymentTest {
         assertThat(texts(config.at("/scrape_configs/0/static_configs/0/targets")))
                 .isEqualTo(NODES.stream().map(node -> node + ":7080").toList());
         assertThat(config.at("/scrape_configs/0/authorization/credentials_file").asText())
-                .isEqualTo("/run/secrets/admin");
-        assertThat(texts(compose.at("/services/prometheus/secrets"))).containsExactly("admin");
+                .isEqualTo("/run/secrets/metrics");
+        assertThat(texts(compose.at("/services/prometheus/secrets"))).containsExactly("metrics");
         assertThat(texts(config.path("rule_files"))).containsExactly("rules/*.yml");
         assertThat(DOCKER.resolve("prometheus/rules/likewise.yml")).exists();
         assertThat(texts(compose.at("/services/prometheus/volumes"))).contains("./prometheus:/etc/prometheus:ro");

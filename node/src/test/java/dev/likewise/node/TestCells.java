@@ -6,6 +6,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.host.Feature;
+import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.testkit.LenientSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,6 +55,10 @@ public final class TestCells implements AutoCloseable {
 
     public TestCluster get(String cell) {
         return cells.get(cell);
+    }
+
+    public static Stream<RouteSpec> adminRoutes(Node node) {
+        return node.servers().orElseThrow().routes(Feature::adminRoutes);
     }
 
     public static String adminUrl(Node node) {

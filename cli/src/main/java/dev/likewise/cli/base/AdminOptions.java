@@ -20,9 +20,6 @@ import picocli.CommandLine.Spec;
 public final class AdminOptions {
     private static final String TOKEN_VARIABLE = "LIKEWISE_ADMIN_TOKEN_FILE";
 
-    /** During a rotation, the file that commands share with nodes holds two tokens. */
-    private static final int TOKENS_MAX = 2;
-
     private static final int LENGTH_MIN = 16;
     private static final int LENGTH_MAX = 1_024;
 
@@ -38,7 +35,7 @@ public final class AdminOptions {
     @Option(
             names = "--admin-token-file",
             paramLabel = "FILE",
-            description = "A file with the token for admin ports. Default: LIKEWISE_ADMIN_TOKEN_FILE.")
+            description = "A file with your token from 'likewise credential'. Default: LIKEWISE_ADMIN_TOKEN_FILE.")
     Path tokenFile;
 
     /** Returns a client for each address. */
@@ -66,7 +63,7 @@ public final class AdminOptions {
         return client(url, false);
     }
 
-    /** Finds one node of each cell, starting from this one. All cells must have the same admin token. */
+    /** Finds one node of each cell, starting from this one. All cells must accept the same token. */
     public CellNodes discoverCells(AdminClient node) {
         return CellNodes.discover(node, this::clientOf);
     }
@@ -85,7 +82,7 @@ public final class AdminOptions {
 
     /** No node accepts a token of another length, and its 401 would not point to the file. */
     private static String readToken(String option, Path file) {
-        String token = TokenOption.read(option, file, TOKENS_MAX);
+        String token = TokenOption.read(option, file);
         if (token.length() < LENGTH_MIN || token.length() > LENGTH_MAX) {
             throw Failure.usage(option + ": " + file + " holds a token of " + token.length() + " characters (expected: "
                     + LENGTH_MIN + " to " + LENGTH_MAX + ")");

@@ -30,7 +30,7 @@ public class TokenOption {
      */
     public Optional<String> token() {
         return tokenFile != null
-                ? Optional.of(read("--token-file", tokenFile, 1))
+                ? Optional.of(read("--token-file", tokenFile))
                 : ClientCommand.of(mixee).variable(VARIABLE).map(String::trim).map(TokenOption::tokenOrFile);
     }
 
@@ -46,7 +46,7 @@ public class TokenOption {
     /** A token has only letters, digits, '-', '_' and dots, so a slash or an existing file means a path. */
     private static String tokenOrFile(String value) {
         if (value.indexOf('/') >= 0 || Files.exists(Path.of(value))) {
-            return read(VARIABLE, Path.of(value), 1);
+            return read(VARIABLE, Path.of(value));
         }
         if (!value.matches(TOKEN)) {
             throw Failure.usage(VARIABLE + ": neither a token nor a file (expected: one line of ASCII)");
@@ -54,12 +54,10 @@ public class TokenOption {
         return value;
     }
 
-    /** Returns the first token in a file that has one on each line. */
-    static String read(String option, Path file, int tokensMax) {
+    /** Returns the token in a file. */
+    static String read(String option, Path file) {
         List<String> tokens = ClientCommand.readValues(option, file);
-        if (tokens.isEmpty()
-                || tokens.size() > tokensMax
-                || !tokens.get(0).trim().matches(TOKEN)) {
+        if (tokens.size() != 1 || !tokens.get(0).trim().matches(TOKEN)) {
             throw Failure.usage(option + ": " + file + " does not hold a token (expected: one line of ASCII)");
         }
         return tokens.get(0).trim();

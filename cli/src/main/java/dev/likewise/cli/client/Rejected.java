@@ -29,7 +29,7 @@ public final class Rejected extends Failure {
         String problem = problem(response);
         // Suggest no other port or token if the node has understood the request.
         boolean plain = (status == 404 && !NO_ROUTE.contains(problem))
-                || (status == 403 && !isText(response) && !problem.contains("scope"));
+                || (status == 403 && !isText(response) && !response.type().equals("insufficient-scope"));
         String message = plain || response.type().equals(WRONG_CLUSTER)
                 ? url + ": " + problem
                 : url + " " + statusPhrase(status) + " (" + status + ": " + problem + "): "
@@ -81,9 +81,12 @@ public final class Rejected extends Failure {
         return switch (status) {
             case 401 ->
                 option.equals("--admin")
-                        ? "specify the admin token with --admin-token-file"
+                        ? "specify your token with --admin-token-file or LIKEWISE_ADMIN_TOKEN_FILE"
                         : "specify a valid token with --token-file";
-            case 403 -> "use a token with the required scope";
+            case 403 ->
+                option.equals("--admin")
+                        ? "use a token with that role, which 'likewise credential' creates"
+                        : "use a token with the required scope";
             case 404 ->
                 "check that this is the right port: " + option + " takes a node's "
                         + (option.equals("--admin") ? "admin" : "HTTP") + " address";

@@ -23,6 +23,7 @@ import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.store.Tampering;
+import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -79,18 +80,20 @@ class ExportCommandTest {
     }
 
     @Test
-    void theAdminTokenOrTheScopeIsRequiredAndSufficient() throws IOException {
+    void theRoleFeedOrTheScopeIsRequiredAndSufficient() throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), "s".repeat(40));
         Path adminToken = Files.writeString(dir.resolve("admin-token"), "a".repeat(40));
         Path settings = Files.writeString(
-                dir.resolve("settings"), "auth=jwt\njwt-secret-file=" + secret + "\nadmin-token-file=" + adminToken);
+                dir.resolve("settings"),
+                "auth=jwt\njwt-secret-file=" + secret + "\nadmin-credentials-file="
+                        + TestCredentials.of(adminToken, "feed"));
         try (TestCluster cluster = new TestCluster(dir.resolve("data"))) {
             Node node =
                     cluster.start(cluster.config("us").with("bootstrap", "true").with("config", settings.toString()));
             String admin = "--admin " + url(node.adminAddress());
             String operator = admin + " --admin-token-file " + adminToken;
             String open = "export --url " + url(node.httpAddress()) + " --token-file ";
-            importDump(operator);
+            importDump(admin + " --admin-token-file " + Files.writeString(dir.resolve("own"), TestCredentials.ADMIN));
             Path file = dir.resolve("all.csv");
             Path scratch = dir.resolve("scratch");
 
@@ -105,6 +108,9 @@ class ExportCommandTest {
             assertThat(succeeds(open + token(secret, "events:everything")).lines())
                     .containsExactlyInAnyOrderElementsOf(Files.readAllLines(file));
             assertThat(run(open + token(secret, "events:read")).err()).contains("403", "events:everything");
+            assertThat(succeeds("changes --url " + url(node.adminAddress()) + " --token-file " + adminToken)
+                            .lines())
+                    .isNotEmpty();
             assertThat(run(open + adminToken).err()).contains("401");
             assertThat(run("export " + admin).err()).contains("401");
         }

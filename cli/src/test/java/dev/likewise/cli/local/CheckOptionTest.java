@@ -57,7 +57,7 @@ class CheckOptionTest {
                 "--auth jwt --jwt-secret-file DIR/empty",
                 "--auth jwt --jwt-audience a --jwt-jwks-file DIR/empty",
                 "--auth visitor --visitor-key-file DIR/empty",
-                "--admin-token-file DIR/missing",
+                "--admin-credentials-file DIR/missing",
                 "--filter-url http://127.0.0.1:1 --filter-token-file DIR/empty",
                 "--tls-cert-file DIR/empty --tls-key-file DIR/empty",
                 "--admin-tls-cert-file DIR/empty --admin-tls-key-file DIR/empty",

@@ -148,7 +148,7 @@ class NodeCommandTest {
                             first,
                             node + directory.resolve("second") + " --http " + busy,
                             node + file.resolve("data") + " --http 127.0.0.1:0",
-                            first + " --admin-token-file " + directory.resolve("not-mounted-yet"),
+                            first + " --admin-credentials-file " + directory.resolve("not-mounted-yet"),
                             "gateway --region us --cell-url a=http://127.0.0.1:1 --admin 127.0.0.1:0 --http " + busy,
                             "archive --to " + directory.resolve("archive") + " --metrics " + busy,
                             "archive --to " + file.resolve("archive")))

@@ -93,13 +93,17 @@ class TokenCommandTest {
 
     @Test
     void nodeAcceptsTheToken() throws IOException {
-        Path admin = Files.writeString(directory.resolve("admin"), "0123456789abcdef\nsecond-token-of-a-rotation\n");
+        String credentials = directory.resolve("credentials").toString();
+        Path admin = Files.writeString(
+                directory.resolve("admin"),
+                CommandRun.of("credential", "ops", "--role", "operator", "--file", credentials)
+                        .out());
         Path file = Files.writeString(
                 directory.resolve("u1.jwt"), token("--user", "u1").out());
         Path inspector = Files.writeString(
                 directory.resolve("ops.jwt"),
                 token("--user", "ops", "--scope", "inspect").out());
-        try (RunningCommand node = node("--auth", "jwt", "--admin-token-file", admin.toString())) {
+        try (RunningCommand node = node("--auth", "jwt", "--admin-credentials-file", credentials)) {
             String url = node.json().text("http");
             String adminUrl = node.json().text("admin");
 
@@ -124,10 +128,23 @@ class TokenCommandTest {
 
             assertThat(CommandRun.of("cluster", "members", "--admin", adminUrl).err())
                     .contains("(401: ")
-                    .matches(".*specify the admin token with --admin-token-file \\(request id [0-9a-f]{16}\\)\n");
+                    .matches(
+                            ".*specify your token with --admin-token-file or LIKEWISE_ADMIN_TOKEN_FILE \\(request id [0-9a-f]{16}\\)\n");
             assertThat(CommandRun.of("cluster", "members", "--admin", adminUrl, "--admin-token-file", admin.toString())
                             .exitCode())
                     .isEqualTo(ExitCode.OK);
+            for (String report : List.of("status", "cluster peers", "cluster wait", "cells list", "cells status")) {
+                assertThat(CommandRun.of((report + " --admin " + adminUrl + " --admin-token-file " + admin)
+                                        .split(" ", -1))
+                                .err())
+                        .as(report)
+                        .doesNotContain("403");
+            }
+            assertThat(CommandRun.of("cluster", "audit", "--admin", adminUrl, "--admin-token-file", admin.toString())
+                            .err())
+                    .contains(
+                            "the credential ops has the role operator (expected: the role admin)",
+                            "likewise credential");
             assertThat(CommandRun.with(
                                     Map.of("LIKEWISE_ADMIN_TOKEN_FILE", admin.toString()),
                                     "cluster",

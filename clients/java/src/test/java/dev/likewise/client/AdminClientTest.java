@@ -9,6 +9,7 @@ import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -97,7 +98,8 @@ class AdminClientTest {
     void tokenAuthorizesBackupsAndAudits() throws IOException {
         String token = "0123456789abcdef";
         Path file = Files.writeString(dir.resolve("token"), token);
-        Node node = cells.cell("a", config -> config.with("admin-token-file", file.toString()), "us")
+        Node node = cells.cell(
+                        "a", config -> config.with("admin-credentials-file", TestCredentials.of(file, "admin")), "us")
                 .get("us");
         AdminClient admin = closing(
                 AdminClient.builder(TestCells.adminUrl(node)).token(() -> token).build());

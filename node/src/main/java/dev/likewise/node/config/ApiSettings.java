@@ -58,7 +58,8 @@ public record ApiSettings(
         validateAdmission(values);
         relations.validate(values);
         requireProtected(values, "http", ports.http(), auth.needsTokens(), "auth jwt or auth visitor");
-        requireProtected(values, "admin", ports.admin(), values.has("admin-token-file"), "admin-token-file");
+        requireProtected(
+                values, "admin", ports.admin(), values.has("admin-credentials-file"), "admin-credentials-file");
         ports.redis().ifPresent(redis -> {
             values.requireDifferentPorts("redis", "http");
             values.requireDifferentPorts("redis", "admin");

@@ -46,12 +46,11 @@ public record AuthSettings(
         LikersVisibility likersVisibility,
 
         @Setting(
-                name = "admin-token-file",
+                name = "admin-credentials-file",
                 agree = LOCAL,
-                help = "A file with the token for the admin port: 16 to 1024 printable characters without"
-                        + " spaces. During a rotation, a second line holds another valid token. Reloaded when it"
-                        + " changes.")
-        Optional<Path> adminTokenFile,
+                help = "A file with the names, roles and token digests that the admin port accepts, as"
+                        + " 'likewise credential' writes it. Reloaded when it changes.")
+        Optional<Path> adminCredentialsFile,
 
         JwtSettings jwtSettings,
 

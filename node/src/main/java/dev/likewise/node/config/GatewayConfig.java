@@ -40,8 +40,8 @@ public final class GatewayConfig {
             @Setting(
                     name = "cell-token-file",
                     agree = LOCAL,
-                    help = "A file with the token for the nodes' admin ports. If it has two lines, the first is"
-                            + " sent. Reloaded for each connection.")
+                    help = "A file with the gateway's token for the nodes' admin ports, which needs the role gateway."
+                            + " Reloaded for each connection.")
             Optional<Path> cellTokenFile,
 
             @Setting(

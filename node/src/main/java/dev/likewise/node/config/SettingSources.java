@@ -26,7 +26,8 @@ final class SettingSources {
     private static final String PREFIX = "LIKEWISE_";
 
     /** Variables that belong to the launcher and to client commands. */
-    private static final Pattern NOT_SETTINGS = Pattern.compile(PREFIX + "(JAVA_OPTS|NO_BUILD|URL|TOKEN|USER|CONFIG)");
+    private static final Pattern NOT_SETTINGS =
+            Pattern.compile(PREFIX + "(JAVA_OPTS|NO_BUILD|URL|TOKEN|ADMIN_TOKEN_FILE|CA_FILE|USER|CONFIG)");
 
     /**
      * Variables that Kubernetes and Docker define for services whose names begin with {@code likewise}; see

@@ -19,7 +19,7 @@ public interface Feature extends Monitored, AutoCloseable {
         return List.of();
     }
 
-    /** Returns its routes on the admin port. */
+    /** Returns its routes on the admin port, each with its {@linkplain RouteSpec#allow roles}. */
     default List<RouteSpec> adminRoutes() {
         return List.of();
     }

@@ -6,6 +6,7 @@ import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.CorsOrigin;
+import dev.likewise.node.http.auth.AuditLog;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.BrowserGates;
 import dev.likewise.node.http.limit.RateLimits;
@@ -64,13 +65,15 @@ public final class FeatureHost implements Monitored, AutoCloseable {
         Budgets budgets = PortBudgets.create(settings);
         Supervisor supervisor = backend.observability().supervisor();
         HttpCounters counters = backend.observability().counters();
-        auth = Auth.start(settings.auth(), backend.clock(), counters, budgets, supervisor);
+        RateLimits rates = new RateLimits(settings.rates(), backend.nanos());
+        auth = Auth.start(
+                settings.auth(), backend.clock(), counters, budgets, supervisor, new AuditLog(rates::clientOf));
         loops = new EventLoops(settings.serving().eventLoops(), supervisor);
         services = new Services(
                 settings,
                 backend,
                 auth.credentials(),
-                new RateLimits(settings.rates(), backend.nanos()),
+                rates,
                 new Cors(settings.ports().corsOrigins().stream()
                         .map(CorsOrigin::text)
                         .toList()),
@@ -119,7 +122,9 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                 settings.tls().admin(),
                 PortBudgets.create(settings),
                 new Dispatcher(
-                        new Router(routes(Feature::adminRoutes).toList()),
+                        new Router(routes(Feature::adminRoutes)
+                                .map(auth::onAdminPort)
+                                .toList()),
                         auth.adminGate()
                                 .orElseGet(() -> BrowserGates.ofAdminPort(
                                         settings.ports().admin())),
@@ -136,6 +141,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                 services.budgets(),
                 new Dispatcher(
                         new Router(Stream.concat(routes(Feature::routes), routes(Feature::gatewayRoutes))
+                                .map(auth::onPublicPort)
                                 .toList()),
                         rates.gate(auth.credentials()::isKnownBackEnd).and(browserGate(settings, services.cors())),
                         rates.users(

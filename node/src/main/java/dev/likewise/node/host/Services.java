@@ -12,7 +12,6 @@ import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.HttpCounters;
-import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -22,7 +21,6 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.work.Supervisor;
 import java.time.Clock;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -82,13 +80,18 @@ public record Services(
 
     /** Makes a route unavailable until the initial sync is complete, because counts would start from 0 before that. */
     public RouteSpec afterInitialSync(RouteSpec spec) {
-        return new RouteSpec(
-                spec.method(),
-                spec.template(),
-                spec.media(),
-                spec.body(),
-                new AfterInitialSync(view(), spec.route()),
-                spec.exempt());
+        return spec.with(new Route.Wrapper(spec.route()) {
+            @Override
+            public void admit(Request request) {
+                if (view().isJoining()) {
+                    throw new ServiceException(
+                            ErrorCode.NOT_READABLE,
+                            view().notReadable().orElse("joining: the initial sync is in progress")
+                                    + "; try another node");
+                }
+                super.admit(request);
+            }
+        });
     }
 
     /**
@@ -103,32 +106,5 @@ public record Services(
             }
             read.handle(request, responder);
         };
-    }
-
-    private record AfterInitialSync(ServerView view, Route route) implements Route {
-        @Override
-        public void admit(Request request) {
-            if (view.isJoining()) {
-                throw new ServiceException(
-                        ErrorCode.NOT_READABLE,
-                        view.notReadable().orElse("joining: the initial sync is in progress") + "; try another node");
-            }
-            route.admit(request);
-        }
-
-        @Override
-        public void handle(Request request, Responder responder) {
-            route.handle(request, responder);
-        }
-
-        @Override
-        public Optional<String> bulkScope() {
-            return route.bulkScope();
-        }
-
-        @Override
-        public List<Media> alternatives() {
-            return route.alternatives();
-        }
     }
 }

@@ -24,7 +24,7 @@ class GatewayConfigTest {
 
     @Test
     void nonLoopbackAddressesRequireAuthentication() {
-        GatewayConfig withTokens = config.with("admin-token-file", "t");
+        GatewayConfig withTokens = config.with("admin-credentials-file", "t");
 
         assertThat(withTokens.with("admin", "0.0.0.0:7080").api().ports().insecure())
                 .isFalse();

@@ -120,7 +120,7 @@ class NodeConfigTest {
                     likers-visibility | nobody | likers-visibility: 'nobody' in --likers-visibility (expected: everyone or users or scope)
                     http | 0.0.0.0:8080 | http: 0.0.0.0:8080 (expected: a loopback address; others need auth jwt or auth visitor, or --insecure)
                     gossip | 0.0.0.0:9080 | gossip: 0.0.0.0:9080 (expected: a loopback address; others need gossip-tls-cert-file, or --insecure)
-                    admin | 0.0.0.0:7080 | admin: 0.0.0.0:7080 (expected: a loopback address; others need admin-token-file, or --insecure)
+                    admin | 0.0.0.0:7080 | admin: 0.0.0.0:7080 (expected: a loopback address; others need admin-credentials-file, or --insecure)
                     admin | 127.0.0.1:8080 | admin: 127.0.0.1:8080 (expected: another port than http)
                     backup-dir | d | backup-dir: d (expected: a directory outside data, so that backups survive its loss)
                     backup-dir | e/../d/b | backup-dir: e/../d/b (expected: a directory outside data, so that backups survive its loss)
@@ -302,11 +302,13 @@ class NodeConfigTest {
         flags.put("jwt-secret-file", List.of("s"));
         flags.put("http", List.of("0.0.0.0:8080"));
         flags.put("admin", List.of("0.0.0.0:7080"));
-        flags.put("admin-token-file", List.of("t"));
+        flags.put("admin-credentials-file", List.of("t"));
         NodeConfig config = NodeConfig.parse(flags, Map.of());
 
         assertThat(config.api().ports().http().getAddress().isAnyLocalAddress()).isTrue();
-        assertThat(config.effective()).containsEntry("jwt-secret-file", "s").containsEntry("admin-token-file", "t");
+        assertThat(config.effective())
+                .containsEntry("jwt-secret-file", "s")
+                .containsEntry("admin-credentials-file", "t");
         flags.put("gossip", List.of("0.0.0.0:9080"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeConfig.parse(flags, Map.of()))

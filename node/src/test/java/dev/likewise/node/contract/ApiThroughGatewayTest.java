@@ -132,6 +132,9 @@ class ApiThroughGatewayTest {
         }
     }
 
+    @Nested
+    class RoleMatrixViaGateway extends RoleMatrixTest {}
+
     /** The cases of {@link OpenApiTest}. */
     @Nested
     class OpenApiViaGateway {

@@ -108,7 +108,7 @@ class PrivateReadsTest {
     void onlyTheDocumentedRoutesAndTheApiReferenceAreExempt() {
         assertThat(running.http
                         .routes(Feature::routes)
-                        .filter(spec -> spec.exempt() && !spec.template().startsWith("/docs"))
+                        .filter(spec -> spec.open() && !spec.template().startsWith("/docs"))
                         .map(spec -> spec.method() + " " + spec.template()))
                 .containsExactlyInAnyOrderElementsOf(
                         examples(true).map(ApiCase::operation).toList());

@@ -27,7 +27,7 @@ import java.util.Optional;
 /** Creates nodes with the settings that particular responses require. */
 public final class TestNodes {
     private static final Path SECRET = file(TestTokens.SECRET);
-    private static final Path ADMIN_TOKEN = file("a-token-without-spaces");
+    private static final Path ADMIN_TOKEN = file(TestCredentials.line("ops", "admin", "a-token-without-spaces"));
 
     public static final Path VISITOR_KEY = file("v".repeat(32));
     public static final JwtSettings JWT = TestSettings.jwt(Optional.of(SECRET), Optional.empty());

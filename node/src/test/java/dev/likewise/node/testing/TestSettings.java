@@ -150,12 +150,13 @@ public final class TestSettings {
     }
 
     /** Returns {@code auth jwt}, or {@code auth none} if {@code jwt} is empty. */
-    public static AuthSettings auth(Optional<JwtSettings> jwt, LikersVisibility likers, Optional<Path> adminTokenFile) {
+    public static AuthSettings auth(
+            Optional<JwtSettings> jwt, LikersVisibility likers, Optional<Path> adminCredentialsFile) {
         return new AuthSettings(
                 jwt.isPresent() ? "jwt" : "none",
                 false,
                 likers,
-                adminTokenFile,
+                adminCredentialsFile,
                 jwt.orElse(AuthSettings.NONE.jwtSettings()),
                 AuthSettings.NONE.visitorSettings());
     }

@@ -4,7 +4,7 @@ import dev.likewise.common.HttpUrl;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.GatewayConfig.CellSettings;
-import dev.likewise.node.http.auth.AdminTokens;
+import dev.likewise.node.http.auth.AdminCredentials;
 import dev.likewise.node.net.Dialer;
 import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.work.Supervisor;
@@ -45,7 +45,7 @@ public final class LinkPool implements AutoCloseable {
     private final GatewayConfig.CellSettings settings;
     private final long timeoutMillis;
 
-    /** If the operator has configured TLS, a wrong URL in the map must not expose the admin token in clear text. */
+    /** If the operator has configured TLS, a wrong URL in the map must not expose the gateway's token in clear text. */
     private final boolean onlyTls;
 
     private final CellLink.Listener listener;
@@ -218,10 +218,8 @@ public final class LinkPool implements AutoCloseable {
             headers.set(
                     HttpHeaderNames.AUTHORIZATION,
                     "Bearer "
-                            + AdminTokens.read(
-                                            "cell-token-file",
-                                            settings.cellTokenFile().get())
-                                    .first());
+                            + AdminCredentials.readToken(
+                                    "cell-token-file", settings.cellTokenFile().get()));
         }
         return headers;
     }

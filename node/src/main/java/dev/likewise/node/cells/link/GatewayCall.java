@@ -92,8 +92,11 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
                 throw misdirected();
             }
             switch (call.getCallCase()) {
-                case TAP -> writesUnlessLate(late).tap(call.getTap(), fence(), this);
-                case WRITE -> writesUnlessLate(late).write(call.getWrite(), fence(), this);
+                case TAP ->
+                    writesTo(CellFrames.subject(call.getTap().getTap()), late).tap(call.getTap(), fence(), this);
+                case WRITE ->
+                    writesTo(CellFrames.key(call.getWrite().getKey()).subject(), late)
+                            .write(call.getWrite(), fence(), this);
                 case REQUEST -> request(late);
                 case READ -> read();
                 case ELEMENTS -> fromDisk(() -> elements(reads(), call.getElements()));
@@ -114,12 +117,28 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         }
     }
 
+    /** Only routes write bodies, and the eraser would take a write to its relation for an operator's request. */
+    private GatewayWrites writesTo(Subject subject, boolean late) {
+        requireNotLate(late);
+        Relation relation = requireOfUsers(subject.relation());
+        if (relation.payload() == Relation.Payload.BODY || relation.erasure() == Relation.ErasureRule.DERIVED) {
+            throw new ServiceException(ErrorCode.NOT_ALLOWED, "a gateway cannot write " + relation.label());
+        }
+        return backend.writes();
+    }
+
+    private static Relation requireOfUsers(Relation relation) {
+        if (relation.erasure() == Relation.ErasureRule.RETAINED) {
+            throw new ServiceException(ErrorCode.NOT_ALLOWED, "a gateway has no access to " + relation.label());
+        }
+        return relation;
+    }
+
     /** Rejects a late write, which could overwrite what the user has since done on another node. */
-    private GatewayWrites writesUnlessLate(boolean late) {
+    private static void requireNotLate(boolean late) {
         if (late) {
             throw new ServiceException(ErrorCode.NOT_WRITABLE, "the call arrived after its deadline");
         }
-        return backend.writes();
     }
 
     private void request(boolean late) {
@@ -127,7 +146,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         if (!hasRangeOfRequest()) {
             throw misdirected();
         }
-        writesUnlessLate(late);
+        requireNotLate(late);
         ForwardFrame request = call.getRequest();
         String user = request.getUser().isEmpty() ? null : Query.checkedInternalId("user", request.getUser());
         gateways.publicPort().runForwarded(user, request.getRead(), this);
@@ -316,6 +335,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     private static CallReply.Builder elements(Reads reads, ElementsCall call) {
         Subject subject = CellFrames.subject(call.getSubject());
+        requireOfUsers(subject.relation());
         int max = Math.min(ROWS_MAX, Math.max(1, call.getMax()));
         CallReply.Builder reply = CallReply.newBuilder();
         for (PresentElement found : call.getAmongCount() > 0

@@ -27,6 +27,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -119,7 +120,7 @@ public final class GatewayLinks implements Feature, CountWatch {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(linkRoute());
+        return List.of(linkRoute().allow(Role.GATEWAY));
     }
 
     @Override
@@ -268,7 +269,7 @@ public final class GatewayLinks implements Feature, CountWatch {
             timers.add(services.supervisor().repeatOn(socket.loop(), "gateway-links", millis, task));
         }
 
-        /** Closes the link if its admin token has been removed, and returns whether it did. */
+        /** Closes the link if its credential has been removed, and returns whether it did. */
         private boolean closeIfRevoked() {
             Optional<String> why = gateway.whyInvalid(services.clock().millis());
             why.ifPresent(reason -> socket.close(WebSocket.UNAUTHORIZED, reason));

@@ -12,6 +12,7 @@ import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
@@ -25,15 +26,16 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.show("/v1/admin/cells", () -> CellStatus.of(cell)),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/cells/{cell}/urls", this::changeUrls));
+                RouteSpec.show("/v1/admin/cells", () -> CellStatus.of(cell)).allow(Role.OPERATOR, Role.FEED),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/cells/{cell}/urls", this::changeUrls)
+                        .allow(Role.ADMIN));
     }
 
     /** {@code PUT /v1/admin/cells/{cell}/urls}: responds once the new map is durable. */
     void changeUrls(Request request, Responder responder) {
         String name = request.pathId("cell");
-        List<String> urls =
-                checkedUrls(JsonBody.read(request.body(), CellUrls.class).urls());
+        List<String> urls = checkedUrls(
+                request.audit(JsonBody.read(request.body(), CellUrls.class)).urls());
         pool.run(responder, () -> {
             CellMap map = cell.map();
             requireOwn(name, map);

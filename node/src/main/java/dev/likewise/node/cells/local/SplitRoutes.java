@@ -8,6 +8,7 @@ import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
@@ -26,15 +27,18 @@ public record SplitRoutes(Splits splits) implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.show("/v1/admin/split", splits::progress),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:split", this::split),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:abort", this::abort),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:recover", this::recover));
+                RouteSpec.show("/v1/admin/split", splits::progress).allow(Role.OPERATOR),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:split", this::split)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:abort", this::abort)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:recover", this::recover)
+                        .allow(Role.ADMIN));
     }
 
     /** {@code POST /v1/admin/cells:split}. */
     void split(Request request, Responder responder) {
-        SplitBody body = JsonBody.read(request.body(), SplitBody.class);
+        SplitBody body = request.audit(JsonBody.read(request.body(), SplitBody.class));
         respond(responder, splits.split(body.into(), CellRoutes.checkedUrls(body.urls())));
     }
 
@@ -46,7 +50,7 @@ public record SplitRoutes(Splits splits) implements Feature {
 
     /** {@code POST /v1/admin/cells:recover}. */
     void recover(Request request, Responder responder) {
-        RecoverBody body = JsonBody.read(request.body(), RecoverBody.class);
+        RecoverBody body = request.audit(JsonBody.read(request.body(), RecoverBody.class));
         respond(responder, splits.recover(body.allowEmpty(), body.revealHidden()));
     }
 

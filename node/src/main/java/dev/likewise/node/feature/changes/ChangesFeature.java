@@ -81,22 +81,18 @@ public final class ChangesFeature implements Feature {
 
     @Override
     public List<RouteSpec> routes() {
-        RouteSpec changes =
-                services.afterInitialSync(ChangesRoute.spec(this::changes, log::progress, streams, services));
-        return List.of(
-                changes,
-                FeedQuery.withCursorInBody(changes),
+        return FeedQuery.routes(
+                services.afterInitialSync(ChangesRoute.spec(this::changes, log::progress, streams, services)),
+                services.afterInitialSync(RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export)),
                 FeedQuery.rangesSpec(services, request -> {
                     requireCell(request, Optional.of(UserRange.ALL));
                     return List.of(UserRange.ALL);
-                }),
-                exportSpec(),
-                FeedQuery.withCursorInBody(exportSpec()));
+                }));
     }
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(exportSpec(), FeedQuery.withCursorInBody(exportSpec()));
+        return routes();
     }
 
     @Override
@@ -145,12 +141,7 @@ public final class ChangesFeature implements Feature {
         streams.close();
     }
 
-    /** Returns the export route, which is served on both ports. */
-    private RouteSpec exportSpec() {
-        return services.afterInitialSync(RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export));
-    }
-
-    private ChangesPage changes(Request request, FeedQuery query) {
+    private ChangesPage changes(FeedQuery query) {
         String text = query.after().orElse(FeedQuery.START);
         return read(reader -> {
             requireSameCluster(reader, query);
@@ -160,7 +151,7 @@ public final class ChangesFeature implements Feature {
                 default ->
                     position(reader, query.slice(), text).orElseThrow(() -> FeedQuery.invalidChangesCursor(AFTER));
             };
-            requireCell(request, query.users());
+            requireCell(query.request(), query.users());
             return changes(reader, query, after);
         });
     }

@@ -44,7 +44,7 @@ public final class ChangesRoute implements Route {
          * @throws ServiceException 400 for an invalid cursor, 409 for one of another cluster, 410 if the feed cannot
          *     continue from it
          */
-        ChangesPage read(Request request, FeedQuery query);
+        ChangesPage read(FeedQuery query);
     }
 
     private ChangesRoute(Source source, LongSupplier progress, ChangeStreams streams, Services services) {
@@ -75,14 +75,13 @@ public final class ChangesRoute implements Route {
         services.credentials().requireScope(request, query.of().scope());
         request.chargeTo(Client.TRUSTED);
         if (!request.isSafe() || !request.prefers(Media.EVENTS, Media.NDJSON)) {
-            services.respondFromDisk(
-                    responder, () -> source.read(request, query).response());
+            services.respondFromDisk(responder, () -> source.read(query).response());
             return;
         }
         ServiceException.throwIfPresent(
                 services.budgets().of(Resource.CHANGE_STREAMS).check(request.chargedTo(), 1));
         int limit = Math.min(query.limit(), STREAM_LIMIT_MAX);
-        Function<String, ChangesPage> pages = after -> source.read(request, query.next(after, limit));
+        Function<String, ChangesPage> pages = after -> source.read(query.next(after, limit));
         // The first page is read before the response begins, so that an invalid cursor gets its status code.
         services.respondFromDisk(responder, () -> {
             ChangesPage first = firstPage(pages, query, lastEventId);

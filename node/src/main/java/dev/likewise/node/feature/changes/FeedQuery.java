@@ -9,10 +9,11 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBody;
+import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 /**
  * A request for a page of {@code /v1/changes} or {@code /v1/export}, on a node or a gateway.
  *
+ * @param request the consumer's request, which for a stream is the one that opened it
  * @param limit the approximate maximum number of lines
  * @param after the cursor, not yet validated
  * @param notBefore a change feed cursor whose preceding changes the export must include, not yet validated
@@ -36,6 +38,7 @@ import java.util.stream.Stream;
  * @param slice restricts the feed to these shards
  */
 public record FeedQuery(
+        Request request,
         FeedContent of,
         int limit,
         Optional<String> after,
@@ -126,7 +129,9 @@ public record FeedQuery(
                     "of",
                     "of: a count covers all users and shards (expected: likes or everything, with users or slice)");
         }
+        request.audit(Map.of("of", of.label()));
         return new FeedQuery(
+                request,
                 of,
                 Cursor.limit(request, LIMIT_MAX, LIMIT_MAX),
                 cursor(request, AFTER),
@@ -151,23 +156,26 @@ public record FeedQuery(
     }
 
     /** Returns a route as a POST, for the cursors of many cells or nodes, which do not fit into a request line. */
-    static RouteSpec withCursorInBody(RouteSpec get) {
-        return new RouteSpec(HttpMethod.POST, get.template(), get.media(), RouteSpec.BodyMode.QUERY, new Route() {
-            @Override
-            public void admit(Request request) {
-                get.route().admit(request);
-            }
-
-            @Override
-            public void handle(Request request, Responder responder) {
-                get.route().handle(request, responder);
-            }
-
+    private static RouteSpec withCursorInBody(RouteSpec get) {
+        Route post = new Route.Wrapper(get.route()) {
             @Override
             public Optional<String> bulkScope() {
                 return Optional.of(FeedContent.EVERYTHING.scope());
             }
-        });
+
+            @Override
+            public List<Media> alternatives() {
+                return List.of();
+            }
+        };
+        return new RouteSpec(HttpMethod.POST, get.template(), get.media(), RouteSpec.BodyMode.QUERY, post);
+    }
+
+    /** Returns the routing table entries of the feed, which are the same on both ports. */
+    static List<RouteSpec> routes(RouteSpec changes, RouteSpec export, RouteSpec ranges) {
+        return Stream.of(changes, withCursorInBody(changes), export, withCursorInBody(export), ranges)
+                .map(spec -> spec.allow(Role.FEED))
+                .toList();
     }
 
     private static <T> Optional<T> parse(Query query, String name, Function<String, T> parser) {
@@ -194,7 +202,7 @@ public record FeedQuery(
 
     /** Returns the query for another page of the same changes. */
     FeedQuery next(String cursor, int lines) {
-        return new FeedQuery(of, lines, Optional.of(cursor), Optional.empty(), false, users, slice);
+        return new FeedQuery(request, of, lines, Optional.of(cursor), Optional.empty(), false, users, slice);
     }
 
     /**

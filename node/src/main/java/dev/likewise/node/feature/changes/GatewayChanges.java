@@ -25,6 +25,7 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.json.Json;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,8 +106,7 @@ public final class GatewayChanges implements Feature {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        RouteSpec export = RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, CellResponses.nodeOnly());
-        return List.of(export, FeedQuery.withCursorInBody(export));
+        return routes();
     }
 
     @Override
@@ -117,11 +117,9 @@ public final class GatewayChanges implements Feature {
             FeedQuery query = query(request);
             services.pool().runBulk(responder, () -> responder.respond(read(query, this::export)));
         });
-        return List.of(
+        return FeedQuery.routes(
                 changes,
-                FeedQuery.withCursorInBody(changes),
                 export,
-                FeedQuery.withCursorInBody(export),
                 // A split that can still be aborted is not listed, so that every listed range remains valid.
                 FeedQuery.rangesSpec(
                         services,
@@ -194,7 +192,7 @@ public final class GatewayChanges implements Feature {
         for (String part : query.cursorsIn(cell.range())) {
             try {
                 CellResponses.await(
-                        requestPage(cell, target(FeedQuery.CHANGES, query.next(part, 1), 1) + "&after=" + part));
+                        requestPage(query, cell, target(FeedQuery.CHANGES, query.next(part, 1), 1) + "&after=" + part));
             } catch (ServiceException e) {
                 if (!rejectsCursor(e)) {
                     throw e;
@@ -207,8 +205,8 @@ public final class GatewayChanges implements Feature {
         return isGone(problem) || problem.code() == ErrorCode.MISDIRECTED || problem.code() == ErrorCode.BAD_REQUEST;
     }
 
-    private ChangesPage changes(Request request, FeedQuery query) {
-        rejectCellParameter(request);
+    private ChangesPage changes(FeedQuery query) {
+        rejectCellParameter(query.request());
         return read(query, this::changes);
     }
 
@@ -222,7 +220,9 @@ public final class GatewayChanges implements Feature {
             requests.put(
                     cell,
                     requestPage(
-                            cell, target(FeedQuery.CHANGES, query, selected.size()) + "&after=" + part(cursor, cell)));
+                            query,
+                            cell,
+                            target(FeedQuery.CHANGES, query, selected.size()) + "&after=" + part(cursor, cell)));
         }
         List<Page> pages = new ArrayList<>();
         Map<String, ServiceException> missing = new TreeMap<>();
@@ -264,7 +264,7 @@ public final class GatewayChanges implements Feature {
         if (FeedCursor.isPart(after)) {
             // The consumer has switched from a node to a gateway. The first cell rejects a cursor that it never issued.
             CellResponses.await(requestPage(
-                    selected.get(0), FeedQuery.CHANGES + "?limit=1&slice=" + query.slice() + "&after=" + after));
+                    query, selected.get(0), FeedQuery.CHANGES + "?limit=1&slice=" + query.slice() + "&after=" + after));
             throw FeedQuery.gone("it was issued by a node, but this is a gateway");
         }
         return requireSameRanges(
@@ -355,6 +355,7 @@ public final class GatewayChanges implements Feature {
         List<CompletableFuture<Page>> requests = new ArrayList<>();
         for (Cell cell : unfinished) {
             requests.add(requestPage(
+                    query,
                     cell,
                     target(FeedQuery.EXPORT, query, unfinished.size())
                             + after.map(cursor -> "&after=" + part(cursor, cell))
@@ -445,9 +446,16 @@ public final class GatewayChanges implements Feature {
                 + (query.slice().equals(ShardSlice.ALL) ? "" : "&slice=" + query.slice());
     }
 
-    private CompletableFuture<Page> requestPage(Cell cell, String target) {
-        ForwardedRead call =
-                InternalRoutes.call(target, List.of()).setTrusted(true).build();
+    /** Passes on the consumer's own token, because a node does not let a gateway read the feed by itself (ADR 0064). */
+    private CompletableFuture<Page> requestPage(FeedQuery query, Cell cell, String target) {
+        Request consumer = query.request();
+        ForwardedRead.Builder builder = InternalRoutes.call(target, List.of())
+                .setClient(
+                        ByteString.copyFrom(services.rates().clientOf(consumer).getAddress()));
+        consumer.headers(HttpHeaderNames.AUTHORIZATION)
+                .forEach(value -> builder.addHeaders(HttpHeaderNames.AUTHORIZATION.toString())
+                        .addHeaders(value));
+        ForwardedRead call = builder.build();
         return cells.request(cell, null, call).thenApply(response -> new Page(cell, response));
     }
 

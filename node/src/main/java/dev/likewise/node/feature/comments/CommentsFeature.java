@@ -14,6 +14,7 @@ import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HttpServer;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.service.PostExtra;
@@ -81,16 +82,19 @@ public final class CommentsFeature implements Feature, PostExtra {
                 RouteSpec.get(COMMENT, bind.apply(feature -> feature.pages::comment)),
                 RouteSpec.get(COMMENT + "/replies", bind.apply(feature -> feature.pages::replies)),
                 RouteSpec.changeWithBody(PATCH, COMMENT, bind.apply(feature -> feature.writes::edit)),
-                RouteSpec.change(DELETE, COMMENT, bind.apply(feature -> feature.moderation::delete)),
+                RouteSpec.change(DELETE, COMMENT, bind.apply(feature -> feature.moderation::delete))
+                        .allow(Role.MODERATOR),
                 RouteSpec.change(PUT, COMMENT_LIKE, bind.apply(feature -> feature.writes::like)),
                 RouteSpec.change(DELETE, COMMENT_LIKE, bind.apply(feature -> feature.writes::like)),
                 RouteSpec.change(PUT, COMMENT + "/pin", bind.apply(feature -> feature.authors::pin)),
                 RouteSpec.change(DELETE, COMMENT + "/pin", bind.apply(feature -> feature.authors::pin)),
                 RouteSpec.changeWithBody(POST, COMMENT + "/reports", bind.apply(feature -> feature.moderation::report)),
-                RouteSpec.changeWithBody(
-                        PUT, COMMENT + "/status", bind.apply(feature -> feature.moderation::setStatus)),
-                RouteSpec.get("/v1/moderation/queue", bind.apply(feature -> feature.queue::page)),
-                RouteSpec.get("/v1/moderation/comments/{id}", bind.apply(feature -> feature.queue::comment)),
+                RouteSpec.changeWithBody(PUT, COMMENT + "/status", bind.apply(feature -> feature.moderation::setStatus))
+                        .allow(Role.MODERATOR),
+                RouteSpec.get("/v1/moderation/queue", bind.apply(feature -> feature.queue::page))
+                        .allow(Role.MODERATOR),
+                RouteSpec.get("/v1/moderation/comments/{id}", bind.apply(feature -> feature.queue::comment))
+                        .allow(Role.MODERATOR),
                 RouteSpec.get("/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::getPolicy)),
                 RouteSpec.changeWithBody(
                         PUT, "/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::putPolicy)),
@@ -112,7 +116,7 @@ public final class CommentsFeature implements Feature, PostExtra {
                         RouteSpec.get("/v1/admin/comments/queue", queue::pageAsAdmin),
                         RouteSpec.get("/v1/admin/comments/{id}", queue::commentAsAdmin),
                         RouteSpec.changeWithBody(PUT, "/v1/admin/comments/{id}/status", moderation::setStatusAsAdmin))
-                .map(services::afterInitialSync)
+                .map(spec -> services.afterInitialSync(spec).allow(Role.MODERATOR))
                 .toList();
     }
 

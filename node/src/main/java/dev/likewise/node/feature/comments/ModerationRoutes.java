@@ -20,6 +20,7 @@ import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -61,6 +62,7 @@ final class ModerationRoutes {
                 throw ServiceException.field(
                         VERSION, "version: malformed (expected: the version of the comment as you read it)");
             }
+            request.audit(Map.of("status", body.status()));
             boolean locked = body.locked().orElse(true) && body.status().canBeLocked();
             return new Verdict(body.status(), Optional.of(body.version()), locked);
         }

@@ -11,10 +11,12 @@ import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -37,8 +39,10 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures", this::erase),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures:audit", this::audit));
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures", this::erase)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures:audit", this::audit)
+                        .allow(Role.ADMIN));
     }
 
     @Override
@@ -60,6 +64,8 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
         if (all.isEmpty()) {
             throw ServiceException.field(USERS, "users, posts: both are empty (expected: at least one id)");
         }
+        // The log outlives the data, so it has only the proofs.
+        request.audit(Map.of(PROOFS, all.stream().map(Erasure::proof).toList(), "dry_run", body.dryRun()));
         requireRightCell(body);
         CompletionStage<?> result = body.dryRun() ? erasures.status(all) : erasures.erase(all);
         result.whenComplete((response, failure) -> responder.guard(() -> {
@@ -102,6 +108,7 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
             throw ServiceException.field(
                     PROOFS, PROOFS + ": not erasure proofs (expected: user- or post-, then 32 hexadecimal digits)");
         }
+        request.audit(body);
         respond(responder, erasures.audit(proofs, body.scrub()), ErrorCode.NOT_READABLE);
     }
 

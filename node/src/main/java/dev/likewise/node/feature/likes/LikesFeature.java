@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 
 /** The routing table for likes, reactions and their settings. */
 public final class LikesFeature implements Feature {
+    private static final RouteSpec PING =
+            RouteSpec.get("/v1/ping", Media.NONE, LikesFeature::ping).allowAnyone();
+
     private final SharedServices shared;
     private final Services services;
     private final ReactionsExtra reactions;
@@ -68,7 +71,7 @@ public final class LikesFeature implements Feature {
                 services.afterInitialSync(RouteSpec.get("/v1/me/likes/{post}", shared.onHomeNode(counts::myLike))),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", shared),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", shared),
-                RouteSpec.get("/v1/reactions", reactions::reactionNames).exemptFromPrivateReads(),
+                RouteSpec.get("/v1/reactions", reactions::reactionNames).allowAnyone(),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
                 RouteSpec.get("/v1/posts/{post}/likers/{user}", inspect::register),
                 services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/settings", settings::getPostSettings)),
@@ -77,8 +80,14 @@ public final class LikesFeature implements Feature {
                 services.afterInitialSync(
                         RouteSpec.get("/v1/me/settings", services.forOwnUsers(settings::getUserSettings))),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::putUserSettings),
-                RouteSpec.get("/v1/regions", inspect::regions).exemptFromPrivateReads(),
-                RouteSpec.get("/v1/ping", Media.NONE, LikesFeature::ping).exemptFromPrivateReads());
+                RouteSpec.get("/v1/regions", inspect::regions).allowAnyone(),
+                PING);
+    }
+
+    /** Consumers of the feed choose among admin ports as other clients do among public ones. */
+    @Override
+    public List<RouteSpec> adminRoutes() {
+        return List.of(PING);
     }
 
     private static void ping(Request request, Responder responder) {

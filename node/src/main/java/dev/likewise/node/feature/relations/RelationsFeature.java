@@ -44,7 +44,7 @@ public final class RelationsFeature implements Feature {
         RelationLists lists = new RelationLists(shared);
         BlockRoutes blocks = new BlockRoutes(shared);
         List<RouteSpec> routes = List.of(
-                RouteSpec.get("/v1/relations", this::declarations).exemptFromPrivateReads(),
+                RouteSpec.get("/v1/relations", this::declarations).allowAnyone(),
                 write(HttpMethod.PUT),
                 write(HttpMethod.DELETE),
                 read("/v1/relations/{relation}", counts::ofTargets),

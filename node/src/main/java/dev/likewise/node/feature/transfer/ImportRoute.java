@@ -15,6 +15,7 @@ import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.json.JsonException;
@@ -35,7 +36,8 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(RouteSpec.changeWithLines(HttpMethod.POST, "/v1/admin/import", this));
+        return List.of(RouteSpec.changeWithLines(HttpMethod.POST, "/v1/admin/import", this)
+                .allow(Role.ADMIN));
     }
 
     @Override
@@ -50,6 +52,7 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
             throw new ServiceException(ErrorCode.OVERLOADED, "user writes are queued and take priority over imports");
         }
         byte[] body = request.body();
+        request.audit(Map.of("bytes", body.length, DRY_RUN, dryRun));
         shared.services().pool().runBulk(responder, () -> {
             List<DumpLine> lines = decode(body);
             requireDeclared(lines);

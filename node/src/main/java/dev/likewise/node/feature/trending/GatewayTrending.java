@@ -6,6 +6,7 @@ import dev.likewise.node.cells.gateway.FetchedValues;
 import dev.likewise.node.feature.trending.HotPosts.Trend;
 import dev.likewise.node.feature.trending.HotPosts.Trends;
 import dev.likewise.node.host.Feature;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.service.SharedServices;
 import java.time.Duration;
@@ -43,7 +44,8 @@ public final class GatewayTrending implements Feature {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(RouteSpec.get(TrendingRoute.PATH, CellResponses.nodeOnly()));
+        return List.of(
+                RouteSpec.get(TrendingRoute.PATH, CellResponses.nodeOnly()).allow(Role.OPERATOR));
     }
 
     private synchronized CompletableFuture<Trends> trends() {

@@ -2,6 +2,7 @@ package dev.likewise.node.feature.trending;
 
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.host.Feature;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -21,7 +22,7 @@ public record TrendingFeature(SharedServices shared, HotPosts hot) implements Fe
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return List.of(TrendingRoute.forOperators(shared, hot));
+        return List.of(TrendingRoute.forOperators(shared, hot).allow(Role.OPERATOR));
     }
 
     @Override

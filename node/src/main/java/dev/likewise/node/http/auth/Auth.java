@@ -8,6 +8,8 @@ import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.Role;
+import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.security.WatchedFiles;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.HealthCheck;
@@ -17,6 +19,7 @@ import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
+import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,17 +35,24 @@ import org.slf4j.LoggerFactory;
 public final class Auth implements Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Auth.class);
     private static final long POLL_MILLIS = 1_000;
-    private static final String ADMIN_SETTING = "admin-token-file";
 
     private final Optional<JwtSettings> jwt;
     private final Credentials credentials;
-    private final Optional<AdminTokenGate> adminGate;
+    private final Optional<AdminAccess> admin;
+    private final AuditLog log;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
     private final Optional<ProviderKeys> provider;
     private final List<Worker> workers = new ArrayList<>();
 
-    private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Budgets budgets, Supervisor supervisor)
+    private Auth(
+            AuthSettings settings,
+            Clock clock,
+            HttpCounters counters,
+            Budgets budgets,
+            Supervisor supervisor,
+            AuditLog log)
             throws IOException {
+        this.log = log;
         jwt = settings.jwt();
         provider = jwt.flatMap(JwtSettings::providerSetting).isPresent()
                 ? Optional.of(new ProviderKeys(jwt.get()))
@@ -57,22 +67,22 @@ public final class Auth implements Monitored, AutoCloseable {
             files.add(verifier.files());
             cache = Optional.of(new TokenCache(verifier, clock, Ticker.systemTicker()));
         }
-        if (settings.adminTokenFile().isPresent()) {
-            Path file = settings.adminTokenFile().get();
-            WatchedFiles<AdminTokens> tokens =
-                    new WatchedFiles<>(List.of(file), () -> AdminTokens.read(ADMIN_SETTING, file));
-            files.add(tokens);
-            adminGate = Optional.of(new AdminTokenGate(tokens, counters));
-        } else {
-            adminGate = Optional.empty();
-        }
         Optional<BearerCredentials> bearer =
-                cache.map(tokens -> new BearerCredentials(tokens, provider, budgets, counters));
+                cache.map(tokens -> new BearerCredentials(tokens, provider, budgets, counters, log));
+        if (settings.adminCredentialsFile().isPresent()) {
+            Path file = settings.adminCredentialsFile().get();
+            AdminCredentials known = new AdminCredentials(file);
+            files.add(new WatchedFiles<>(List.of(file), known::reload));
+            admin = Optional.of(new AdminAccess(known, bearer.filter(any -> jwt.isPresent()), counters, log));
+        } else {
+            admin = Optional.empty();
+        }
         credentials = settings.needsTokens() ? bearer.orElseThrow() : new ClaimedCredentials(bearer);
         // Threads start last, so that no exception leaves one running.
         Worker watch = supervisor.worker("auth-files");
         workers.add(watch);
         files.forEach(file -> watch.repeat(Duration.ofMillis(POLL_MILLIS), file::poll));
+        watch.repeat(AuditLog.INTERVAL, log::flush);
         provider.ifPresent(keys -> {
             Worker fetch = supervisor.worker("auth-provider");
             workers.add(fetch);
@@ -88,9 +98,14 @@ public final class Auth implements Monitored, AutoCloseable {
      * @throws IOException if a file cannot be used, in which case no thread is left running
      */
     public static Auth start(
-            AuthSettings settings, Clock clock, HttpCounters counters, Budgets budgets, Supervisor supervisor)
+            AuthSettings settings,
+            Clock clock,
+            HttpCounters counters,
+            Budgets budgets,
+            Supervisor supervisor,
+            AuditLog log)
             throws IOException {
-        return new Auth(settings, clock, counters, budgets, supervisor);
+        return new Auth(settings, clock, counters, budgets, supervisor, log);
     }
 
     /**
@@ -107,8 +122,8 @@ public final class Auth implements Monitored, AutoCloseable {
         if (settings.visitors().isPresent()) {
             VisitorTokens.requireUsable(settings.visitors().get());
         }
-        if (settings.adminTokenFile().isPresent()) {
-            AdminTokens.read(ADMIN_SETTING, settings.adminTokenFile().get());
+        if (settings.adminCredentialsFile().isPresent()) {
+            new AdminCredentials(settings.adminCredentialsFile().get()).reload();
         }
     }
 
@@ -141,14 +156,52 @@ public final class Auth implements Monitored, AutoCloseable {
         return credentials;
     }
 
-    /** Returns the gate of the admin port; empty if that port has no token. */
+    /** Returns the gate of the admin port; empty if that port has no credentials. */
     public Optional<Gate> adminGate() {
-        return adminGate.map(Gate.class::cast);
+        return admin.map(Gate.class::cast);
     }
 
     /** Returns the authenticator for requests that the admin port's gate has admitted. */
     public Authenticator operators() {
-        return adminGate.map(Authenticator.class::cast).orElse(Authenticator.OPERATOR);
+        return admin.map(Authenticator.class::cast).orElse(Authenticator.OPERATOR);
+    }
+
+    /**
+     * Prepares a route for the admin port. It writes to the audit log, unless all that it does is to report a state.
+     *
+     * @throws IllegalArgumentException if it declares no role, or lets a read-only role change something
+     */
+    public RouteSpec onAdminPort(RouteSpec spec) {
+        boolean reportsState = spec.open()
+                || spec.roles().contains(Role.METRICS)
+                || spec.roles().contains(Role.OPERATOR);
+        if (reportsState ? !spec.method().equals(HttpMethod.GET) : spec.roles().isEmpty()) {
+            throw new IllegalArgumentException(
+                    spec.method() + " " + spec.template() + ": no suitable role is declared");
+        }
+        return reportsState ? spec : spec.around((request, responder) -> log.record(spec.route(), request, responder));
+    }
+
+    /**
+     * Prepares a route for the public port, where the audit log records the callers that have one of its roles. A gateway
+     * may speak for any user and any other scope, but not for a consumer of the feed. That consumer's own token must
+     * be valid on this node's admin port, or the gateway's credential would suffice to export everything.
+     */
+    public RouteSpec onPublicPort(RouteSpec spec) {
+        if (spec.roles().isEmpty()) {
+            return spec;
+        }
+        boolean checksScopes = credentials instanceof BearerCredentials;
+        return spec.around((request, responder) -> {
+            Runnable recorded = () -> log.record(spec.route(), request, responder);
+            if (request.isForwarded() && spec.roles().contains(Role.FEED)) {
+                operators().identify(request, responder, recorded);
+            } else if (checksScopes && spec.isInScopeOf(request.caller())) {
+                recorded.run();
+            } else {
+                spec.route().handle(request, responder);
+            }
+        });
     }
 
     @Override
@@ -175,5 +228,6 @@ public final class Auth implements Monitored, AutoCloseable {
     @Override
     public void close() {
         workers.forEach(Worker::close);
+        log.flush();
     }
 }

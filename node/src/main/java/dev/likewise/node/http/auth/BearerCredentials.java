@@ -50,6 +50,7 @@ public final class BearerCredentials implements Credentials {
     private static final int CHARACTERS_MAX = 8 << 10;
 
     private final HttpCounters counters;
+    private final AuditLog log;
     private final TokenCache cache;
     private final Optional<ProviderKeys> provider;
     private final Budget queued;
@@ -61,7 +62,9 @@ public final class BearerCredentials implements Credentials {
 
     private record Waiting(Requester requester, Consumer<Caller> next) {}
 
-    BearerCredentials(TokenCache cache, Optional<ProviderKeys> provider, Budgets budgets, HttpCounters counters) {
+    BearerCredentials(
+            TokenCache cache, Optional<ProviderKeys> provider, Budgets budgets, HttpCounters counters, AuditLog log) {
+        this.log = log;
         this.counters = counters;
         this.cache = cache;
         this.provider = provider;
@@ -112,7 +115,7 @@ public final class BearerCredentials implements Credentials {
         try {
             known = cache.lookup(digest);
         } catch (RejectedToken e) {
-            throw rejected(e);
+            throw rejected(e, requester.chargedTo());
         }
         counters.tokens().count(known != null);
         if (known != null) {
@@ -183,7 +186,7 @@ public final class BearerCredentials implements Credentials {
                     fail(() -> new ServiceException(ErrorCode.DEPENDENCY_UNAVAILABLE, KEYS_UNAVAILABLE)
                             .retryAfter(KEY_RETRY_SECONDS));
                 } else {
-                    fail(() -> rejected(e));
+                    fail(() -> rejected(e, client));
                 }
             } catch (RuntimeException e) {
                 // The waiting requests need a response even if a bug caused this.
@@ -195,7 +198,7 @@ public final class BearerCredentials implements Credentials {
             ProviderKeys keys = provider.orElseThrow();
             if (keys.hasWithdrawn(header)) {
                 keys.requestFetch();
-                fail(() -> rejected(otherwise));
+                fail(() -> rejected(otherwise, client));
                 return;
             }
             lease.release();
@@ -296,8 +299,12 @@ public final class BearerCredentials implements Credentials {
     /**
      * Counts a rejection and builds its 401, with {@code Retry-After} if the token may be accepted later, so clients keep their taps.
      */
-    private ServiceException rejected(RejectedToken token) {
+    private ServiceException rejected(RejectedToken token, Client client) {
         counters.rejected().count(token.fault());
+        // Every user's token expires.
+        if (token.fault() != TokenFault.EXPIRED) {
+            log.rejected(client, token.getMessage());
+        }
         ServiceException problem = invalid(token.getMessage());
         return token.isRetryable() ? problem.retryAfter(KEY_RETRY_SECONDS) : problem;
     }

@@ -22,14 +22,14 @@ public final class BrowserGates {
     private BrowserGates() {}
 
     /**
-     * Returns the gate for an admin port without a token. It also requires a content type that an HTML form cannot
+     * Returns the gate for an admin port without credentials. It also requires a content type that an HTML form cannot
      * send, which is its only check if the port does not listen on loopback.
      */
     public static Gate ofAdminPort(InetSocketAddress address) {
         boolean loopback = address.getAddress().isLoopbackAddress();
         return request -> {
             if (loopback && !HEALTH.contains(request.template()) && !isLocal(request.authority(), address)) {
-                throw foreignHost("admin-token-file");
+                throw foreignHost("admin-credentials-file");
             }
             String origin = request.header(HttpHeaderNames.ORIGIN);
             if (loopback

@@ -49,12 +49,12 @@ public interface Credentials extends Authenticator {
 
     /**
      * Returns the authenticator for {@code private-reads}, which rejects anonymous callers unless the route is
-     * {@linkplain dev.likewise.node.http.server.RouteSpec#exemptFromPrivateReads exempt}. It covers writes too, because
+     * {@linkplain dev.likewise.node.http.server.RouteSpec#allowAnyone exempt}. It covers writes too, because
      * their responses contain counts.
      */
     default Authenticator rejectingAnonymous() {
         return (request, requester, next) -> {
-            if (!request.spec().exempt() && areMissing(request)) {
+            if (!request.spec().open() && areMissing(request)) {
                 throw missing();
             }
             identify(request, requester, next);

@@ -14,8 +14,9 @@ import java.util.function.BooleanSupplier;
  * @param scopes permissions beyond those of every user
  * @param trusted whether the caller has all scopes, as on a node without authentication
  * @param untilMillis when the permissions expire, in epoch milliseconds, or {@link #NO_EXPIRY}
- * @param revoked whether the caller's admin token, or the key that signed its token, has been removed; never blocks
+ * @param revoked whether the caller's credential, or the key that signed its token, has been removed; never blocks
  * @param delegated whether a back end has sent the request on behalf of the user
+ * @param credential the name of the caller's line in {@code admin-credentials-file}; {@code null} for other callers
  */
 public record Caller(
         String user,
@@ -23,7 +24,8 @@ public record Caller(
         boolean trusted,
         long untilMillis,
         BooleanSupplier revoked,
-        boolean delegated) {
+        boolean delegated,
+        String credential) {
     /** The scope with which a back end acts on behalf of any user. */
     public static final String ACT_SCOPE = "users:act";
 
@@ -55,7 +57,7 @@ public record Caller(
 
     /** A caller whose permissions cannot be revoked. */
     public Caller(String user, Set<String> scopes, boolean trusted, long untilMillis) {
-        this(user, scopes, trusted, untilMillis, () -> false, false);
+        this(user, scopes, trusted, untilMillis, () -> false, false, null);
     }
 
     public Caller {
@@ -65,7 +67,13 @@ public record Caller(
     /** Returns the caller whom a sibling or a gateway has identified. */
     public static Caller of(String user, ForwardedRead read) {
         return new Caller(
-                user, Set.copyOf(read.getScopesList()), read.getTrusted(), NO_EXPIRY, () -> false, read.getDelegated());
+                user,
+                Set.copyOf(read.getScopesList()),
+                read.getTrusted(),
+                NO_EXPIRY,
+                () -> false,
+                read.getDelegated(),
+                null);
     }
 
     /** Returns whether the permissions have expired. */
@@ -75,7 +83,7 @@ public record Caller(
 
     /** Returns a copy of this caller that is revoked once the condition becomes true. */
     public Caller revokedWhen(BooleanSupplier condition) {
-        return new Caller(user, scopes, trusted, untilMillis, condition, delegated);
+        return new Caller(user, scopes, trusted, untilMillis, condition, delegated, credential);
     }
 
     /**
@@ -86,7 +94,7 @@ public record Caller(
         Set<String> kept = new HashSet<>(scopes);
         kept.removeAll(BACK_END_SCOPES);
         kept.add(ACT_SCOPE);
-        return new Caller(other, kept, trusted, untilMillis, revoked, true);
+        return new Caller(other, kept, trusted, untilMillis, revoked, true, credential);
     }
 
     /**

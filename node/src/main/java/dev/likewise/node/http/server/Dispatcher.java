@@ -181,8 +181,7 @@ public final class Dispatcher {
             throw new ServiceException(ErrorCode.NOT_FOUND, "no such path");
         }
         RouteSpec spec = head.method().equals(HttpMethod.OPTIONS)
-                ? new RouteSpec(head.method(), "/", Media.NONE, RouteSpec.BodyMode.IGNORED, this::options)
-                        .exemptFromPrivateReads()
+                ? new RouteSpec(head.method(), "/", Media.NONE, RouteSpec.BodyMode.IGNORED, this::options).allowAnyone()
                 : match.resource().spec(head.method());
         Request request = new Request(head, target, spec, match, connection.client(), connection.readAfter(), server);
         request.setContext(context);

@@ -73,7 +73,9 @@ public record HttpCounters(EnumCounters<ShedReason> sheds, EnumCounters<TokenFau
         ANONYMOUS,
         /** It says that it is a visitor's, but no key in {@code visitor-key-file} has signed it. */
         VISITOR_KEY,
-        /** It was sent to the admin port and is not the admin token. */
-        ADMIN
+        /** It was sent to the admin port and is not in {@code admin-credentials-file}. */
+        ADMIN,
+        /** It is valid on the admin port, but lacks the role for the route. */
+        ROLE
     }
 }

@@ -121,7 +121,7 @@ public final class Problems {
         return problem instanceof HttpException http ? http.headers() : List.of();
     }
 
-    static Response response(ServiceException problem, RequestContext request) {
+    public static Response response(ServiceException problem, RequestContext request) {
         JsonBytes json = members(new JsonBytes(TYPICAL_BYTES), problem);
         if (!request.id().isEmpty()) {
             json.plain(",\"request_id\":").string(request.id());

@@ -47,6 +47,7 @@ public final class Request {
     private volatile Client chargedTo;
     private Caller caller = Caller.ANONYMOUS;
     private byte[] body = NO_BODY;
+    private Object auditDetails;
     private boolean forwarded;
     private boolean hidesCounts;
     private long begun = System.nanoTime();
@@ -91,6 +92,32 @@ public final class Request {
     /** Whether the request changes nothing. */
     public boolean isSafe() {
         return method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD) || method.equals(HttpMethod.OPTIONS);
+    }
+
+    /** Whether the request may change something, unlike a read whose parameters are in a POST. */
+    public boolean hasEffects() {
+        return !isSafe() && spec.body() != RouteSpec.BodyMode.QUERY;
+    }
+
+    /**
+     * Adds what the path does not show to the request's entries in the audit log. Call it before the route returns.
+     *
+     * @param details a small record or map, without tokens, user ids or the text of comments
+     * @return the argument
+     */
+    public <T> T audit(T details) {
+        auditDetails = details;
+        return details;
+    }
+
+    /** The argument of {@link #audit}, or {@code null}. */
+    public Object auditDetails() {
+        return auditDetails;
+    }
+
+    /** The path as it was sent, without the query. */
+    public String path() {
+        return target.path();
     }
 
     /** The path template of the route, with names in braces. */

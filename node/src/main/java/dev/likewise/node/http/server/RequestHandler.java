@@ -405,7 +405,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         }
 
         private boolean hasEffects() {
-            return !isSafe() && request.spec().body() != RouteSpec.BodyMode.QUERY;
+            return !isSafe() && request.hasEffects();
         }
 
         boolean wantsBody() {

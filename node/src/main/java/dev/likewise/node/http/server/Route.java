@@ -30,4 +30,33 @@ public interface Route {
      * @throws ServiceException to reject the request
      */
     default void admit(Request request) {}
+
+    /** A route that behaves like another one, except in the methods that a subclass overrides. */
+    abstract class Wrapper implements Route {
+        private final Route wrapped;
+
+        protected Wrapper(Route wrapped) {
+            this.wrapped = wrapped;
+        }
+
+        @Override
+        public void handle(Request request, Responder responder) {
+            wrapped.handle(request, responder);
+        }
+
+        @Override
+        public Optional<String> bulkScope() {
+            return wrapped.bulkScope();
+        }
+
+        @Override
+        public List<Media> alternatives() {
+            return wrapped.alternatives();
+        }
+
+        @Override
+        public void admit(Request request) {
+            wrapped.admit(request);
+        }
+    }
 }

@@ -1,6 +1,9 @@
 package dev.likewise.node.http.server;
 
 import io.netty.handler.codec.http.HttpMethod;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -10,9 +13,11 @@ import java.util.function.Supplier;
  * @param template a path whose segments are literals or names in braces
  * @param media the media type of a successful response
  * @param body the kind of request body
- * @param exempt see {@link #exemptFromPrivateReads}
+ * @param open see {@link #allowAnyone}
+ * @param roles see {@link #allow}
  */
-public record RouteSpec(HttpMethod method, String template, Media media, BodyMode body, Route route, boolean exempt) {
+public record RouteSpec(
+        HttpMethod method, String template, Media media, BodyMode body, Route route, boolean open, Set<Role> roles) {
     /** The kinds of request bodies. */
     public enum BodyMode {
         /** The body is skipped. A read has no use for one. */
@@ -49,15 +54,43 @@ public record RouteSpec(HttpMethod method, String template, Media media, BodyMod
     }
 
     public RouteSpec(HttpMethod method, String template, Media media, BodyMode body, Route route) {
-        this(method, template, media, body, route, false);
+        this(method, template, media, body, route, false, Set.of());
     }
 
     /**
-     * Returns a copy that accepts requests without a token even under {@code private-reads}. The route must reveal
-     * nothing about posts or users, or else authenticate its client itself.
+     * Returns a copy that accepts requests without a token, on the admin port and under {@code private-reads}. The route
+     * must reveal nothing about posts or users, or else authenticate its client itself.
      */
-    public RouteSpec exemptFromPrivateReads() {
-        return new RouteSpec(method, template, media, body, route, true);
+    public RouteSpec allowAnyone() {
+        return new RouteSpec(method, template, media, body, route, true, roles);
+    }
+
+    /**
+     * Returns a copy for these roles. Every route of the admin port that is not open must declare at least one. On the
+     * public port, the route checks scopes itself, and the roles only select the callers for the audit log.
+     */
+    public RouteSpec allow(Role first, Role... others) {
+        return new RouteSpec(method, template, media, body, route, open, EnumSet.of(first, others));
+    }
+
+    /** Whether a caller has a scope that grants one of the route's roles. */
+    public boolean isInScopeOf(Caller caller) {
+        return roles.stream().flatMap(role -> role.scopes().stream()).anyMatch(caller::has);
+    }
+
+    /** Returns a copy with another handler. */
+    public RouteSpec with(Route other) {
+        return new RouteSpec(method, template, media, body, other, open, roles);
+    }
+
+    /** Returns a copy whose requests go to a handler that in turn calls this route. */
+    public RouteSpec around(BiConsumer<Request, Responder> handler) {
+        return with(new Route.Wrapper(route) {
+            @Override
+            public void handle(Request request, Responder responder) {
+                handler.accept(request, responder);
+            }
+        });
     }
 
     /** A GET that responds with JSON. */

@@ -12,6 +12,7 @@ import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
@@ -32,15 +33,20 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.get("/v1/admin/links", this::links),
-                RouteSpec.get("/v1/admin/links/{peer}", this::link),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", this::putLink),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", this::healLink),
-                RouteSpec.get("/v1/admin/clock", this::clock),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", this::putClock),
-                RouteSpec.get("/v1/admin/disk", this::disk),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", this::putDisk),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", this::healDisk));
+                RouteSpec.get("/v1/admin/links", this::links).allow(Role.OPERATOR),
+                RouteSpec.get("/v1/admin/links/{peer}", this::link).allow(Role.OPERATOR),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", this::putLink)
+                        .allow(Role.ADMIN),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", this::healLink)
+                        .allow(Role.ADMIN),
+                RouteSpec.get("/v1/admin/clock", this::clock).allow(Role.OPERATOR),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", this::putClock)
+                        .allow(Role.ADMIN),
+                RouteSpec.get("/v1/admin/disk", this::disk).allow(Role.OPERATOR),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", this::putDisk)
+                        .allow(Role.ADMIN),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", this::healDisk)
+                        .allow(Role.ADMIN));
     }
 
     private Faults faults() {
@@ -62,7 +68,7 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     private void putLink(Request request, Responder responder) {
         Faults faults = faults();
         String peer = request.pathText("peer");
-        LinkFault fault = JsonBody.read(request.body(), LinkFault.class);
+        LinkFault fault = request.audit(JsonBody.read(request.body(), LinkFault.class));
         orNotFound(() -> faults.putLinkFault(peer, fault));
         respondLink(responder, peer);
     }
@@ -125,7 +131,8 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
 
     private void putClock(Request request, Responder responder) {
         Faults faults = faults();
-        long offset = JsonBody.read(request.body(), ClockFault.class).offsetMillis();
+        long offset =
+                request.audit(JsonBody.read(request.body(), ClockFault.class)).offsetMillis();
         if (Math.abs(offset) > OFFSET_MILLIS_MAX || offset == Long.MIN_VALUE) {
             throw ServiceException.field(
                     "offset_ms", "offset_ms: " + offset + " (expected: up to " + OFFSET_MILLIS_MAX + " either way)");
@@ -139,7 +146,7 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     }
 
     private void putDisk(Request request, Responder responder) {
-        faults().putDiskFault(JsonBody.read(request.body(), DiskFault.class));
+        faults().putDiskFault(request.audit(JsonBody.read(request.body(), DiskFault.class)));
         disk(request, responder);
     }
 

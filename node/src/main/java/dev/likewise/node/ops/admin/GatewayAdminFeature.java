@@ -3,6 +3,7 @@ package dev.likewise.node.ops.admin;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.cells.gateway.CellResponses;
 import dev.likewise.node.host.Feature;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
@@ -16,9 +17,11 @@ public record GatewayAdminFeature(Supplier<GatewayStatus> status) implements Fea
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.show("/v1/admin/status", status),
-                RouteSpec.get("/v1/admin/{what}", CellResponses.nodeOnly()),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", CellResponses.nodeOnly()),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/{what}/{which}", CellResponses.nodeOnly()));
+                RouteSpec.show("/v1/admin/status", status).allow(Role.OPERATOR, Role.FEED),
+                RouteSpec.get("/v1/admin/{what}", CellResponses.nodeOnly()).allow(Role.OPERATOR, Role.FEED),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", CellResponses.nodeOnly())
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/{what}/{which}", CellResponses.nodeOnly())
+                        .allow(Role.ADMIN));
     }
 }

@@ -17,6 +17,7 @@ import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -41,18 +42,23 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", this::retire),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/join", this::join),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", this::acceptLoss),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::backUp),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", this::startAudit),
-                RouteSpec.get("/v1/admin/audits/{audit}", this::auditReport));
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", this::retire)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/join", this::join)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", this::acceptLoss)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::backUp)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", this::startAudit)
+                        .allow(Role.ADMIN),
+                RouteSpec.get("/v1/admin/audits/{audit}", this::auditReport).allow(Role.OPERATOR));
     }
 
     /** {@code POST /v1/admin/retire}: responds with 202 if losing this node's disk would still undo the retirement. */
     private void retire(Request request, Responder responder) {
-        ReplicaId replica =
-                member(JsonBody.read(request.body(), RetireBody.class).replica());
+        ReplicaId replica = member(
+                request.audit(JsonBody.read(request.body(), RetireBody.class)).replica());
         if (replica.equals(view.self())) {
             throw retireElsewhere(
                     "a node cannot retire itself: send the request to another node, which can confirm the retirement");
@@ -72,13 +78,13 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
 
     /** {@code POST /v1/admin/join}: responds before the node re-bootstraps. */
     private void join(Request request, Responder responder) {
-        JoinBody body = JsonBody.read(request.body(), JoinBody.class);
+        JoinBody body = request.audit(JsonBody.read(request.body(), JoinBody.class));
         accept(retirements.join(clusterId(body.clusterId()), body.force(), body.dryRun()), "donor", responder);
     }
 
     /** {@code POST /v1/admin/accept-loss}: responds before the node founds its new cluster. */
     private void acceptLoss(Request request, Responder responder) {
-        AcceptLossBody body = JsonBody.read(request.body(), AcceptLossBody.class);
+        AcceptLossBody body = request.audit(JsonBody.read(request.body(), AcceptLossBody.class));
         accept(retirements.acceptLoss(body.force(), body.dryRun()), "previous_cluster_id", responder);
     }
 
@@ -116,7 +122,7 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
 
     /** {@code POST /v1/admin/backup}: copies the store into a new directory below {@code backup-dir}. */
     private void backUp(Request request, Responder responder) {
-        BackupBody body = JsonBody.read(request.body(), BackupBody.class);
+        BackupBody body = request.audit(JsonBody.read(request.body(), BackupBody.class));
         responder.respondLater(
                 backups.backUp(new BackupName(body.name())).thenApply(Response::json),
                 failure -> new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()));
@@ -129,7 +135,7 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
 
     /** {@code POST /v1/admin/audit}: starts an audit and responds with 202 immediately. */
     private void startAudit(Request request, Responder responder) {
-        Audits.Request body = JsonBody.read(request.body(), Audits.Request.class);
+        Audits.Request body = request.audit(JsonBody.read(request.body(), Audits.Request.class));
         JsonBody.checkedIds("posts", body.posts(), Audits.POSTS_MAX);
         Audits.Started started = audits.start(body);
         String location = auditPath(started.id());

@@ -9,6 +9,7 @@ import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -25,13 +26,17 @@ public record ProcessRoutes(Services services, Map<String, String> config) imple
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.show("/healthz", () -> Map.of("status", "ok")),
-                RouteSpec.get("/readyz", (request, responder) -> StatusRoutes.readiness(services, request, responder)),
+                RouteSpec.show("/healthz", () -> Map.of("status", "ok")).allowAnyone(),
+                RouteSpec.get("/readyz", (request, responder) -> StatusRoutes.readiness(services, request, responder))
+                        .allowAnyone(),
                 RouteSpec.get(
-                        "/metrics",
-                        Media.TEXT,
-                        new MetricsRoute(services.backend().observability().scraper(), services.pool())),
-                RouteSpec.show("/v1/admin/config", () -> Map.of("settings", config)));
+                                "/metrics",
+                                Media.TEXT,
+                                new MetricsRoute(
+                                        services.backend().observability().scraper(), services.pool()))
+                        .allow(Role.METRICS, Role.OPERATOR),
+                RouteSpec.show("/v1/admin/config", () -> Map.of("settings", config))
+                        .allow(Role.OPERATOR));
     }
 
     /**
@@ -55,7 +60,7 @@ public record ProcessRoutes(Services services, Map<String, String> config) imple
         @Override
         public void handle(Request request, Responder responder) {
             boolean open = request.prefers(Media.OPEN_METRICS, Media.TEXT);
-            pool.run(
+            pool.runMonitoring(
                     responder,
                     () -> responder.respond(Response.of(
                             HttpResponseStatus.OK,

@@ -13,6 +13,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** The routes that report this node's state: readiness, health, status, statistics, peers, members and digests. */
@@ -45,17 +45,26 @@ public final class StatusRoutes implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.show("/v1/admin/health", view::health),
-                RouteSpec.show("/v1/admin/status", this::status),
-                fromDisk("/v1/admin/stats", services.backend().observability().scraper()::stats),
-                RouteSpec.show("/v1/admin/peers", () -> Map.of("peers", view.peers())),
-                RouteSpec.show("/v1/admin/members", () -> Map.of("members", members())),
-                fromDisk("/v1/admin/state", this::digests));
+                RouteSpec.show("/v1/admin/health", view::health).allow(Role.OPERATOR),
+                RouteSpec.show("/v1/admin/status", this::status).allow(Role.OPERATOR, Role.FEED),
+                RouteSpec.get("/v1/admin/stats", this::stats).allow(Role.OPERATOR),
+                RouteSpec.show("/v1/admin/peers", () -> Map.of("peers", view.peers()))
+                        .allow(Role.OPERATOR),
+                RouteSpec.show("/v1/admin/members", () -> Map.of("members", members()))
+                        .allow(Role.OPERATOR),
+                RouteSpec.get(
+                                "/v1/admin/state",
+                                (request, responder) ->
+                                        services.respondFromDisk(responder, () -> Response.json(digests())))
+                        .allow(Role.OPERATOR));
     }
 
-    private RouteSpec fromDisk(String path, Supplier<Record> body) {
-        return RouteSpec.get(
-                path, (request, responder) -> services.respondFromDisk(responder, () -> Response.json(body.get())));
+    private void stats(Request request, Responder responder) {
+        services.pool()
+                .runMonitoring(
+                        responder,
+                        () -> responder.respond(Response.json(
+                                services.backend().observability().scraper().stats())));
     }
 
     /**

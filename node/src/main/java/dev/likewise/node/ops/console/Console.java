@@ -29,6 +29,7 @@ public enum Console {
      * to {@code docs/how-to/operate} in the source tree, and have no extension.
      */
     private static final List<String> RUNBOOKS = List.of(
+            "access",
             "backup-restore",
             "certificates",
             "scaling",

@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The features that only serve files. */
+/** The features that only serve files. These contain no data, and a browser has no token until a page asks for it. */
 public record StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, Optional<Mount> mount)
         implements Feature {
     public StaticFiles {
-        routes = routes.stream().map(RouteSpec::exemptFromPrivateReads).toList();
+        routes = routes.stream().map(RouteSpec::allowAnyone).toList();
+        adminRoutes = adminRoutes.stream().map(RouteSpec::allowAnyone).toList();
     }
 
     /** Serves the API documents, the API reference and the browser client on the public port. */

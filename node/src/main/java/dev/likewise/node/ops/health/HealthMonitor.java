@@ -120,11 +120,6 @@ public final class HealthMonitor implements AutoCloseable {
                         .admin()
                         .map(tls ->
                                 " --ca-file " + quoted(tls.certificates().path().toAbsolutePath()))
-                        .orElse("")
-                + config.api()
-                        .auth()
-                        .adminTokenFile()
-                        .map(file -> " --admin-token-file " + quoted(file.toAbsolutePath()))
                         .orElse("");
         return new Machine(node, admin, options, startStep(config, System.getenv(), ownUnit()));
     }

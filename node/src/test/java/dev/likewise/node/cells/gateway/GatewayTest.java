@@ -17,6 +17,7 @@ import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.node.testing.TestJson;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
@@ -483,19 +484,20 @@ class GatewayTest {
     }
 
     @Test
-    void removingAnAdminTokenClosesOnlyTheLinksThatUseIt() throws Exception {
+    void removingACredentialClosesOnlyTheLinksThatUseIt() throws Exception {
         String old = "the-old-admin-token\n";
         String newer = "the-new-admin-token\n";
-        Path ofNode = Files.writeString(dir.resolve("node"), old + newer);
-        Path ofStale = Files.writeString(dir.resolve("stale"), old + newer);
-        Path ofRotated = Files.writeString(dir.resolve("rotated"), newer + old);
-        cells.cell("a", config -> config.with("admin-token-file", ofNode.toString()), "us");
+        String newLine = TestCredentials.line("gateway", "gateway", newer);
+        Path ofNode = Files.writeString(dir.resolve("node"), TestCredentials.line("gateway", "gateway", old) + newLine);
+        Path ofStale = Files.writeString(dir.resolve("stale"), old);
+        Path ofRotated = Files.writeString(dir.resolve("rotated"), newer);
+        cells.cell("a", config -> config.with("admin-credentials-file", ofNode.toString()), "us");
         Gateway stale = cells.gateway(cells.config("us").with("cell-token-file", ofStale.toString()));
         Gateway rotated = cells.gateway(cells.config("us").with("cell-token-file", ofRotated.toString()));
         assertThat(like(stale, "p", "ann").status()).isEqualTo(201);
         List<CellLink> links = List.copyOf(rotated.client().cells().links().all());
 
-        Files.writeString(ofNode, newer);
+        Files.writeString(ofNode, newLine);
 
         await().untilAsserted(
                         () -> assertThat(stale.view().notReady().orElse("")).contains("401", "cell-token-file"));
@@ -509,9 +511,12 @@ class GatewayTest {
     }
 
     @Test
-    void linkRequiresAdminTokenAndMatchingCellName() throws Exception {
+    void linkRequiresACredentialAndMatchingCellName() throws Exception {
         Path token = Files.writeString(dir.resolve("token"), "a-token-of-the-admin-port\n");
-        Node node = cells.cell("a", config -> config.with("admin-token-file", token.toString()), "us")
+        Node node = cells.cell(
+                        "a",
+                        config -> config.with("admin-credentials-file", TestCredentials.of(token, "gateway")),
+                        "us")
                 .get("us");
 
         Gateway without = cells.start(cells.config("us"));

@@ -62,6 +62,15 @@ public final class Operation {
         return node().has("security") && node().get("security").isEmpty();
     }
 
+    /** Returns the roles that may call the operation on the admin port. */
+    public List<String> roles() {
+        return node().path("security")
+                .valueStream()
+                .flatMap(way -> way.path("adminToken").valueStream())
+                .map(JsonNode::asText)
+                .toList();
+    }
+
     JsonNode node() {
         return document.root().at(pointer);
     }

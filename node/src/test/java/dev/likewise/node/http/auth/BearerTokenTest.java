@@ -14,6 +14,7 @@ import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.feature.sample.SampleRoutesTest;
 import dev.likewise.node.testing.RawClient;
 import dev.likewise.node.testing.RunningNode;
+import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.node.testing.TestJson;
 import dev.likewise.node.testing.TestSettings;
 import dev.likewise.testkit.Slow;
@@ -59,7 +60,7 @@ public class BearerTokenTest {
 
     private static AuthSettings settings(LikersVisibility likers) throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
-        Path admin = Files.writeString(dir.resolve("admin"), ADMIN_TOKEN + "\n");
+        Path admin = Files.writeString(dir.resolve("admin"), TestCredentials.line("ops", "admin", ADMIN_TOKEN));
         return TestSettings.auth(
                 Optional.of(TestSettings.jwt(Optional.of(secret), Optional.empty())), likers, Optional.of(admin));
     }
@@ -410,9 +411,10 @@ public class BearerTokenTest {
         assertProblem(running.call("GET", running.adminUri(path), ""), 401, "unauthorized", "Bearer");
         assertRejected(
                 running.call("GET", running.adminUri(path), "", "Authorization", good + "x"),
-                "not a valid admin token");
-        assertRejected(
-                running.call("GET", running.adminUri(path), "", bearer("u1", "inspect")), "not a valid admin token");
+                "the token is not in admin-credentials-file");
+        assertThat(running.call("GET", running.adminUri(path), "", bearer("u1", "inspect"))
+                        .statusCode())
+                .isEqualTo(403);
         try (RawClient client = running.rawAdmin()) {
             client.send("GET " + path + " HTTP/1.1\r\nHost: admin.example\r\nOrigin: https://console.example\r\n"
                     + "Authorization: " + good + "\r\n\r\n");
@@ -444,6 +446,6 @@ public class BearerTokenTest {
 
         assertThatThrownBy(() -> Auth.requireReadable(settings.auth()))
                 .isInstanceOf(KeyFileException.class)
-                .hasMessageStartingWith("admin-token-file: '" + missing + "' cannot be read: no such file");
+                .hasMessageStartingWith("admin-credentials-file: '" + missing + "' cannot be read: no such file");
     }
 }

@@ -18,6 +18,7 @@ import dev.likewise.node.telemetry.Health.Danger;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Health.Level;
 import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.nio.file.Files;
@@ -110,12 +111,14 @@ class ClusterHealthTest {
         Path token = TestAuthority.write(dir.resolve("token"), TOKEN);
         browser.expectError("401|ERR_CONNECTION|ERR_EMPTY_RESPONSE|503");
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(
-                    cluster.config("us").with("bootstrap", "true").with("admin-token-file", token.toString()));
+            Node us = cluster.start(cluster.config("us")
+                    .with("bootstrap", "true")
+                    .with("admin-credentials-file", TestCredentials.of(token, "operator")));
             Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true"));
             browser.open(URI.create(admin(us) + "/"));
             browser.find("#token").sendKeys("another-token", Keys.ENTER);
-            browser.awaitText("form .bad", "The node rejected the last token.");
+            browser.awaitText(
+                    "form .bad", "The node rejected the last token: the token is not in admin-credentials-file.");
             browser.find("#token").sendKeys(TOKEN, Keys.ENTER);
             browser.awaitText(".headline", "Healthy");
 
@@ -124,8 +127,7 @@ class ClusterHealthTest {
             browser.awaitText(".headline", "the last backup of us/us-1 failed");
             browser.find(".step:last-of-type button").sendKeys(Keys.ENTER);
             assertThat((String) browser.script("return getSelection().toString()"))
-                    .isEqualTo("likewise backup \"$(date -u +%Y%m%dT%H%M%SZ)\" --yes --admin " + admin(us)
-                            + " --admin-token-file " + token);
+                    .isEqualTo("likewise backup \"$(date -u +%Y%m%dT%H%M%SZ)\" --yes --admin " + admin(us));
 
             cluster.stop("us");
             browser.awaitText(".headline", "us/us-1 is not responding");

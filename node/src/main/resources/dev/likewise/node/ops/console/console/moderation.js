@@ -27,7 +27,8 @@ let timer;
 
 export async function main() {
   document.title = "Moderation \u00b7 Likewise";
-  if (!(await ensureAuthorized(node))) return;
+  const hint = "Use a token with the role moderator, or one from your identity provider with the scope moderate.";
+  if (!(await ensureAuthorized(node, "/v1/admin/comments/queue?limit=1", hint))) return;
   const bar = masthead("Moderation", { Health: "/" });
   const help = h("p", { className: "muted", text: "Oldest first. Approve shows a comment to everybody, Filter only to its author. Delete removes it permanently." });
   document.body.append(bar, h("main", { className: "queue" }, h("div", {}, heading, help), list, empty, errorLine, more, statusLine));
@@ -52,7 +53,7 @@ async function read() {
     if (hadFocus) (fresh[0]?.firstChild ?? heading).focus();
   } catch (problem) {
     // The token has changed. The page prompts for the new one after a reload.
-    if (problem.status === 401) location.reload();
+    if (problem.status === 401 || problem.status === 403) location.reload();
     text(errorLine, "The queue cannot be read: " + problem.message);
   }
   reading = false;

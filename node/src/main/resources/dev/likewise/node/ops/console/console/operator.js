@@ -21,7 +21,7 @@ const known = { health: null, status: null, down: null };
 
 /** Starts to show the node that served this page. */
 export async function main() {
-  if (!(await ensureAuthorized(node))) return;
+  if (!(await ensureAuthorized(node, "/v1/admin/health", "Use a token with the role operator or admin. Moderators sign in at /moderation."))) return;
   const { settings } = await node.get("/v1/admin/config");
   const facts = makeFacts();
   const replication = makeReplication();
@@ -67,7 +67,7 @@ async function pollHealth() {
     known.down = null;
   } catch (problem) {
     // The token has changed. The page prompts for the new one after a reload.
-    if (problem.status === 401) location.reload();
+    if (problem.status === 401 || problem.status === 403) location.reload();
     known.down ??= { since: Date.now(), why: problem.message };
   }
 }

@@ -1,14 +1,17 @@
-// The admin token, for the pages of the admin port.
+// The token, for the pages of the admin port.
 import { h } from "./dom.js";
 import { token } from "./net.js";
 
-/** Checks that the page may use the port. Asks the user for the token if the port needs one. */
-export async function ensureAuthorized(node) {
+/** Checks that the page may read a path. Otherwise asks the user for a token, with a hint at which one. */
+export async function ensureAuthorized(node, path, hint) {
+  let reason;
   try {
-    await node.get("/v1/admin/health");
+    await node.get(path);
     return true;
   } catch (problem) {
-    if (problem.status !== 401) throw problem;
+    // The page itself reports any other problem, and retries.
+    if (problem.status !== 401 && problem.status !== 403) return true;
+    reason = problem.message.replace(/^Authorization: /, "");
   }
   const input = h("input", { type: "password", id: "token", autocomplete: "current-password" });
   const form = h(
@@ -18,10 +21,10 @@ export async function ensureAuthorized(node) {
       token.set(input.value.trim());
       location.reload();
     } },
-    h("label", { htmlFor: "token", text: "This admin port requires a token" }),
+    h("label", { htmlFor: "token", text: "This page requires a token" }),
     input,
-    token.get() ? h("p", { className: "bad", role: "alert", text: "The node rejected the last token." }) : null,
-    h("p", { className: "muted", text: "The token is in the file named by the setting admin-token-file. It is stored for this tab only." }),
+    token.get() ? h("p", { className: "bad", role: "alert", text: `The node rejected the last token: ${reason}.` }) : null,
+    h("p", { className: "muted", text: hint + " It is stored for this tab only." }),
     h("button", { className: "strong", text: "Sign in" }),
   );
   document.body.append(form);

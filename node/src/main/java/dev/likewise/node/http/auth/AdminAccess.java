@@ -1,0 +1,112 @@
+package dev.likewise.node.http.auth;
+
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.Requester;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.http.auth.AdminCredentials.Credential;
+import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.Dispatcher.Authenticator;
+import dev.likewise.node.http.server.Dispatcher.Gate;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
+import dev.likewise.node.http.server.HttpException;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Role;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Admits a request to the admin port if its token has one of the route's roles (ADR 0064). The token is a credential
+ * from the file, or a signed token whose scopes grant a role. A cross-origin page has neither, so {@code Host} and
+ * {@code Origin} need not be checked.
+ *
+ * @param signed verifies signed tokens; empty without {@code auth jwt}
+ */
+record AdminAccess(
+        AdminCredentials credentials, Optional<BearerCredentials> signed, HttpCounters counters, AuditLog log)
+        implements Gate, Authenticator {
+
+    /** Rejects what it can at once, so that a stranger learns nothing from the route's own checks. */
+    @Override
+    public void check(Request request) {
+        if (!request.spec().open()) {
+            credentialOf(request);
+        }
+    }
+
+    @Override
+    public void identify(Request request, Requester requester, Runnable next) {
+        if (request.spec().open()) {
+            next.run();
+            return;
+        }
+        Optional<Credential> credential = credentialOf(request);
+        if (credential.isPresent()) {
+            request.setCaller(callerOf(credential.get()));
+            next.run();
+            return;
+        }
+        Requester logged = requester.onRejection(problem -> requester.reject(
+                problem.code() == ErrorCode.UNAUTHORIZED ? log.rejected(request, Caller.ANONYMOUS, problem) : problem));
+        logged.guard(() -> signed.orElseThrow().identify(BearerCredentials.tokenOf(request), logged, caller -> {
+            if (!request.spec().isInScopeOf(caller)) {
+                throw forbidden(request, caller, "the token of the identity provider has no role here");
+            }
+            request.setCaller(caller);
+            next.run();
+        }));
+    }
+
+    /**
+     * Returns the credential of a request, or empty if it has a signed token, which has yet to be verified.
+     *
+     * @throws ServiceException 401 for any other token, and 403 if the credential has the wrong role
+     */
+    private Optional<Credential> credentialOf(Request request) {
+        Optional<Credential> found;
+        try {
+            String token = BearerCredentials.tokenOf(request);
+            if (token == null) {
+                throw BearerCredentials.missingToken();
+            }
+            found = credentials.find(token);
+            if (found.isEmpty() && (signed.isEmpty() || token.indexOf('.') < 0)) {
+                counters.rejected().count(TokenFault.ADMIN);
+                throw BearerCredentials.invalid("the token is not in admin-credentials-file");
+            }
+        } catch (ServiceException e) {
+            throw log.rejected(request, Caller.ANONYMOUS, e);
+        }
+        found.filter(one -> one.role() != Role.ADMIN && !request.spec().roles().contains(one.role()))
+                .ifPresent(one -> {
+                    String who = "the credential " + one.name() + " has the role "
+                            + one.role().label();
+                    throw forbidden(request, callerOf(one), who);
+                });
+        return found;
+    }
+
+    /** The role has been checked against the route, so the route itself need not check any scope. */
+    private Caller callerOf(Credential one) {
+        return new Caller(null, Set.of(), true, Caller.NO_EXPIRY, () -> credentials.isRevoked(one), false, one.name());
+    }
+
+    private ServiceException forbidden(Request request, Caller caller, String who) {
+        counters.rejected().count(TokenFault.ROLE);
+        Set<Role> roles = request.spec().roles();
+        String expected = Stream.concat(
+                        Stream.concat(roles.stream(), Stream.of(Role.ADMIN))
+                                .distinct()
+                                .sorted()
+                                .map(role -> "the role " + role.label()),
+                        roles.stream().flatMap(role -> role.scopes().stream()).map(scope -> "the scope " + scope))
+                .collect(Collectors.joining(" or "));
+        return log.rejected(
+                request,
+                caller,
+                new HttpException(ErrorCode.INSUFFICIENT_SCOPE, who + " (expected: " + expected + ")")
+                        .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\""));
+    }
+}

@@ -1,0 +1,162 @@
+package dev.likewise.node.http.auth;
+
+import dev.likewise.node.http.server.Role;
+import dev.likewise.replication.wire.Chain;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The credentials of an admin port, from a file with lines of the form {@code NAME ROLE sha256:HEX}. The file has only
+ * the digests of tokens, so a gateway can share it with the nodes without learning an administrator's token.
+ * Thread-safe.
+ */
+public final class AdminCredentials {
+    /** The labels of all roles, for messages. */
+    public static final String ROLES = Stream.of(Role.values()).map(Role::label).collect(Collectors.joining(", "));
+
+    private static final String SETTING = "admin-credentials-file";
+    private static final String HEADER = "# NAME ROLE DIGEST. To revoke a token, delete its line.\n";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+    private static final String NAME_EXPECTED = "1 to 64 letters, digits and ._@-";
+    private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
+    private static final int TOKEN_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** A shorter token could be found from its digest, so it matches no line. */
+    private static final int LENGTH_MIN = 16;
+
+    private final SecretFile file;
+    private volatile Map<String, Credential> byDigest = Map.of();
+
+    /** One line of the file. */
+    record Credential(String name, Role role, String digest) {}
+
+    /** Creates an instance that has no credentials until it is {@linkplain #reload loaded}. */
+    AdminCredentials(Path path) {
+        file = new SecretFile(
+                SETTING,
+                path,
+                "lines of NAME ROLE sha256:HEX, as 'likewise credential NAME --role ROLE --file FILE' writes them");
+    }
+
+    /**
+     * Generates a token and appends its line to a file, which is created if necessary. Blocks.
+     *
+     * @return the token, which cannot be recovered from the file
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IOException if the file cannot be written, or has other content
+     */
+    public static String add(Path path, String name, Role role) throws IOException {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("name: '" + name + "' (expected: " + NAME_EXPECTED + ")");
+        }
+        String old = Files.exists(path) ? Files.readString(path, StandardCharsets.ISO_8859_1) : "";
+        if (!old.isBlank()) {
+            new AdminCredentials(path).reload();
+        }
+        byte[] random = new byte[TOKEN_BYTES];
+        RANDOM.nextBytes(random);
+        String token = HexFormat.of().formatHex(random);
+        String start = old.isBlank() ? HEADER : old.endsWith("\n") ? "" : "\n";
+        Files.writeString(
+                path,
+                start + name + " " + role.label() + " " + digestOf(token) + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+        return token;
+    }
+
+    /**
+     * Reads the file that holds a client's token. Blocks.
+     *
+     * @param setting the setting that names the file, for messages
+     */
+    public static String readToken(String setting, Path path) throws KeyFileException {
+        SecretFile tokenFile = new SecretFile(setting, path, "the one line that 'likewise credential' prints");
+        List<String> lines = tokenFile.lines();
+        if (lines.size() != 1 || !lines.get(0).matches("[!-~]{" + LENGTH_MIN + ",1024}")) {
+            throw tokenFile.invalid("does not hold a token", null);
+        }
+        return lines.get(0);
+    }
+
+    /** Returns the digest of a token as the file has it. */
+    public static String digestOf(String token) {
+        return "sha256:" + HexFormat.of().formatHex(Chain.sha256().digest(token.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    /**
+     * Reads the file. Blocks.
+     *
+     * @throws KeyFileException if it is unusable. It then grants nothing new, but the credentials whose lines are gone
+     *     are revoked, so that a mistake in one line neither locks anyone out nor keeps a leaked token valid.
+     */
+    synchronized AdminCredentials reload() throws KeyFileException {
+        String text = new String(file.read(), StandardCharsets.ISO_8859_1);
+        if (text.isEmpty()) {
+            // A shell empties a file before it writes the new content.
+            throw file.invalid("is empty; to revoke all tokens, leave a line with only #", null);
+        }
+        List<String> lines =
+                text.lines().map(line -> line.replaceFirst("#.*", "").strip()).toList();
+        try {
+            byDigest = parse(lines);
+            return this;
+        } catch (KeyFileException e) {
+            byDigest = byDigest.values().stream()
+                    .filter(old -> lines.stream().anyMatch(line -> line.contains(old.digest())))
+                    .collect(Collectors.toUnmodifiableMap(Credential::digest, old -> old));
+            throw e;
+        }
+    }
+
+    /** The messages quote nothing, because a line may be a token that was pasted by mistake. */
+    private Map<String, Credential> parse(List<String> lines) throws KeyFileException {
+        Map<String, Credential> parsed = new HashMap<>();
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).isEmpty()) {
+                continue;
+            }
+            String[] words = lines.get(i).split("\\s+", -1);
+            String issue = null;
+            if (words.length != 3) {
+                issue = words.length + (words.length == 1 ? " word" : " words");
+            } else if (!NAME.matcher(words[0]).matches()) {
+                issue = "a name that is not " + NAME_EXPECTED;
+            } else if (Role.of(words[1]).isEmpty()) {
+                issue = "a role that is not one of " + ROLES;
+            } else if (!DIGEST.matcher(words[2]).matches()) {
+                issue = "no digest of a token";
+            } else if (parsed.containsKey(words[2])) {
+                issue = "the digest of an earlier line";
+            }
+            if (issue != null) {
+                throw file.invalid("has " + issue + " in line " + (i + 1), null);
+            }
+            parsed.put(words[2], new Credential(words[0], Role.of(words[1]).orElseThrow(), words[2]));
+        }
+        return Map.copyOf(parsed);
+    }
+
+    /** The time that this takes depends only on the digest, which reveals nothing about a valid token. */
+    Optional<Credential> find(String token) {
+        return token.length() < LENGTH_MIN ? Optional.empty() : Optional.ofNullable(byDigest.get(digestOf(token)));
+    }
+
+    /** Whether the line of a credential has been removed or changed since it was found. Never blocks. */
+    boolean isRevoked(Credential credential) {
+        return !credential.equals(byDigest.get(credential.digest()));
+    }
+}

@@ -1,0 +1,215 @@
+package dev.likewise.node.http.auth;
+
+import dev.likewise.node.api.Requester;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.Problems;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
+import dev.likewise.node.json.Json;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Writes administrative actions and rejected credentials to the logger {@code audit} (ADR 0064). Every change has its
+ * own entries. Reads and rejections can repeat endlessly, so the first of a kind is written at once, and the rest of an
+ * {@link #INTERVAL} as one entry with their number. Thread-safe.
+ */
+public final class AuditLog {
+    /** How often {@link #flush} is called. */
+    static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    /** With two entries for each kind, each class of rejections writes at most 41 entries in an interval. */
+    static final int KINDS_MAX = 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger("audit");
+    private static final String REJECTED = "rejected";
+    private static final int READS_MAX = 1_000;
+
+    private final Function<Request, InetAddress> clients;
+    private final Repeats reads = new Repeats("completed", READS_MAX, false);
+
+    // Each class has its own limit, so that a flood from the internet cannot hide the use of a stolen credential.
+    private final Repeats onPublicPort = new Repeats(REJECTED, KINDS_MAX, true);
+    private final Repeats unknown = new Repeats(REJECTED, KINDS_MAX, true);
+    private final Repeats wrongRole = new Repeats(REJECTED, KINDS_MAX, true);
+
+    /** @param clients returns the address of a request's client, which may be behind a proxy */
+    public AuditLog(Function<Request, InetAddress> clients) {
+        this.clients = clients;
+    }
+
+    /** Runs a route and records the result. A change that does not complete at once is also recorded at its start. */
+    public void record(Route route, Request request, Responder responder) {
+        Action action = new Action(request, responder);
+        action.guard(() -> route.handle(request, action));
+        action.recordStart();
+    }
+
+    /** Records a request that the admin port has rejected for its token, and returns the problem. */
+    ServiceException rejected(Request request, Caller caller, ServiceException problem) {
+        Map<String, Object> kind = who(request, caller);
+        Map<String, Object> rest = new LinkedHashMap<>();
+        // A stranger could otherwise use up all kinds with one address. The template is ours, unlike the path.
+        boolean isKnown = caller != Caller.ANONYMOUS;
+        (isKnown ? kind : rest).put("method", request.method().name());
+        (isKnown ? kind : rest).put("path", request.template());
+        rest.put("reason", problem.getMessage());
+        rest.putAll(idOf(request));
+        (isKnown ? wrongRole : unknown).write(kind, rest);
+        return problem;
+    }
+
+    /** Records a signed token that is not valid. */
+    void rejected(Client client, String reason) {
+        onPublicPort.write(Map.of("client", client.toString()), Map.of("reason", reason));
+    }
+
+    /** Writes the numbers of the repetitions since the last call. */
+    void flush() {
+        List.of(reads, onPublicPort, unknown, wrongRole).forEach(Repeats::flush);
+    }
+
+    private Map<String, Object> who(Request request, Caller caller) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        if (caller.credential() != null) {
+            fields.put("credential", caller.credential());
+        } else if (caller.user() != null) {
+            fields.put("user", caller.user());
+        }
+        if (request.client() != null) {
+            fields.put("client", NetUtil.toAddressString(clients.apply(request)));
+        }
+        if (request.isForwarded()) {
+            fields.put("forwarded", true);
+        }
+        return fields;
+    }
+
+    private static Map<String, Object> idOf(Request request) {
+        return Map.of("request_id", request.id());
+    }
+
+    private static void write(String event, Map<String, Object> fields, Map<String, Object> more) {
+        LoggingEventBuilder entry = LOG.atInfo();
+        for (Map<String, Object> part : List.of(fields, more)) {
+            for (Map.Entry<String, Object> field : part.entrySet()) {
+                entry = entry.addKeyValue(field.getKey(), field.getValue());
+            }
+        }
+        entry.log(event);
+    }
+
+    /** One request, whose response passes through here. */
+    private final class Action implements Responder, Requester.Delegating {
+        private final Request request;
+        private final Responder delegate;
+        private boolean completed;
+
+        Action(Request request, Responder delegate) {
+            this.request = request;
+            this.delegate = delegate;
+        }
+
+        @Override
+        public Requester delegate() {
+            return delegate;
+        }
+
+        /** A crash would otherwise leave no trace of a change that has already taken effect. */
+        synchronized void recordStart() {
+            if (!completed && request.hasEffects()) {
+                write("started", fields(), idOf(request));
+            }
+        }
+
+        @Override
+        public void respond(Response response) {
+            recordResult(response);
+            delegate.respond(response);
+        }
+
+        @Override
+        public void reject(ServiceException problem) {
+            recordResult(Problems.response(problem, request.context()));
+            delegate.reject(problem);
+        }
+
+        private void recordResult(Response response) {
+            synchronized (this) {
+                completed = true;
+            }
+            Map<String, Object> fields = fields();
+            fields.put("status", response.status().code());
+            if (request.hasEffects()) {
+                write("completed", fields, idOf(request));
+            } else {
+                reads.write(fields, idOf(request));
+            }
+        }
+
+        private Map<String, Object> fields() {
+            Map<String, Object> fields = who(request, request.caller());
+            fields.put("method", request.method().name());
+            fields.put("path", request.path());
+            if (request.auditDetails() != null) {
+                fields.put("details", Json.text(request.auditDetails()));
+            }
+            return fields;
+        }
+    }
+
+    /** The entries of one class, counted by kind. */
+    private static final class Repeats {
+        private final String event;
+        private final int kindsMax;
+        private final boolean omitsOthers;
+        private final Map<Map<String, Object>, Long> repeats = new LinkedHashMap<>();
+        private long omitted;
+
+        /** @param omitsOthers whether entries beyond {@code kindsMax} kinds are only counted, or all written */
+        Repeats(String event, int kindsMax, boolean omitsOthers) {
+            this.event = event;
+            this.kindsMax = kindsMax;
+            this.omitsOthers = omitsOthers;
+        }
+
+        /** @param rest the fields that may differ between the entries of a kind */
+        synchronized void write(Map<String, Object> kind, Map<String, Object> rest) {
+            if (repeats.computeIfPresent(kind, (same, count) -> count + 1) != null) {
+                return;
+            }
+            if (repeats.size() < kindsMax) {
+                repeats.put(kind, 0L);
+            } else if (omitsOthers) {
+                omitted++;
+                return;
+            }
+            AuditLog.write(event, kind, rest);
+        }
+
+        synchronized void flush() {
+            repeats.forEach((kind, count) -> {
+                if (count > 0) {
+                    AuditLog.write(event, kind, Map.of("repeats", count));
+                }
+            });
+            if (omitted > 0) {
+                AuditLog.write(event, Map.of("omitted", omitted), Map.of());
+            }
+            repeats.clear();
+            omitted = 0;
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package dev.likewise.node.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.Gateway;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
+import dev.likewise.node.feature.erasure.Erasure;
+import dev.likewise.node.http.server.Role;
+import dev.likewise.node.security.CapturedLog;
+import dev.likewise.node.testing.RawClient;
+import dev.likewise.node.testing.RawClient.ReceivedResponse;
+import dev.likewise.node.testing.TestJson;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests roles and the audit log on a real node behind a real gateway, which share one credentials file. */
+@Slow
+class AuditLogTest {
+    private static final String ANN = TestTokens.longLived("ann", "");
+
+    private Path file;
+    private TestCells cells;
+    private Node node;
+    private Gateway gateway;
+    private CapturedLog log;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws IOException {
+        log = new CapturedLog();
+        file = dir.resolve("credentials");
+        Path token = Files.writeString(dir.resolve("token"), AdminCredentials.add(file, "gw", Role.GATEWAY));
+        String secret =
+                Files.writeString(dir.resolve("secret"), TestTokens.SECRET).toString();
+        cells = new TestCells(dir);
+        node = cells.cell(
+                        "a",
+                        config -> config.with("jwt-secret-file", secret)
+                                .with("trusted-proxies", "127.0.0.1")
+                                .with("admin-credentials-file", file.toString()),
+                        "us")
+                .get("us");
+        gateway = cells.gateway(cells.config("us")
+                .with("jwt-secret-file", secret)
+                .with("admin-credentials-file", file.toString())
+                .with("cell-token-file", token.toString()));
+    }
+
+    @AfterEach
+    void stop() {
+        cells.close();
+        log.close();
+    }
+
+    private static ReceivedResponse call(
+            InetSocketAddress port, String token, String line, String body, String... more) {
+        try (RawClient client = new RawClient(port)) {
+            Stream<String> headers = Stream.of(
+                    "Authorization: Bearer " + token,
+                    "Content-Type: application/json",
+                    "Content-Length: " + body.length());
+            String[] words = line.split(" ", 2);
+            return client.request(
+                            words[0],
+                            words[1],
+                            Stream.concat(headers, Stream.of(more)).toArray(String[]::new))
+                    .send(body)
+                    .response();
+        }
+    }
+
+    /** Adds a credential while both processes run, and waits until they have it. */
+    private String credential(String name, Role role) throws IOException {
+        String token = AdminCredentials.add(file, name, role);
+        for (InetSocketAddress port : List.of(node.adminAddress(), gateway.adminAddress())) {
+            await().until(() -> call(port, token, "GET /metrics", "").status() != 401);
+        }
+        return token;
+    }
+
+    private List<String> entries(String... parts) {
+        return log.lines().stream()
+                .filter(line ->
+                        line.startsWith("INFO audit ") && Stream.of(parts).allMatch(line::contains))
+                .toList();
+    }
+
+    @Test
+    void anErasureIsRecordedAtItsStartAndEndWithoutTheUsersId() throws IOException {
+        String token = credential("alice", Role.ADMIN);
+        String body = "{\"users\":[\"somebody\"]}";
+
+        ReceivedResponse erased =
+                call(node.adminAddress(), token, "POST /v1/admin/erasures", body, "X-Forwarded-For: 192.0.2.7");
+
+        assertThat(erased.status()).isEqualTo(200);
+        String proof = new Erasure(Erasure.Kind.USER, "somebody").proof();
+        assertThat(entries("credential=\"alice\"", "client=\"192.0.2.7\"", "path=\"/v1/admin/erasures\"", proof))
+                .extracting(line -> line.split(" ", -1)[2])
+                .containsExactly("started", "completed");
+        log.assertContainsNoneOf("somebody", token);
+    }
+
+    @Test
+    void aConsumerReadsThroughAGatewayWithItsOwnTokenUntilThatIsRevoked() throws IOException {
+        String token = credential("kafka", Role.FEED);
+        String signed = TestTokens.longLived("search", "events:read");
+        assertThat(call(gateway.httpAddress(), ANN, "POST /v1/posts/p/likes", "")
+                        .status())
+                .isEqualTo(201);
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(call(gateway.adminAddress(), token, "GET /v1/export?of=everything", "")
+                            .body())
+                    .contains("ann");
+            assertThat(call(gateway.httpAddress(), signed, "GET /v1/changes", "")
+                            .body())
+                    .contains("ann");
+        }
+        assertThat(call(gateway.adminAddress(), signed, "GET /v1/export?of=everything", "")
+                        .status())
+                .isEqualTo(403);
+
+        assertThat(entries("completed", "credential=\"kafka\"", "/v1/export", "everything"))
+                .hasSize(2);
+        assertThat(entries("completed", "credential=\"kafka\"", "forwarded")).hasSize(1);
+        assertThat(entries("completed", "user=\"search\"", "/v1/changes", "forwarded"))
+                .hasSize(1);
+        try (RawClient stream = new RawClient(gateway.adminAddress())) {
+            stream.request(
+                    "GET", "/v1/changes?after=end", "Authorization: Bearer " + token, "Accept: text/event-stream");
+            assertThat(stream.headResponse().status()).isEqualTo(200);
+
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .lines()
+                            .filter(line -> !line.startsWith("kafka"))
+                            .collect(Collectors.joining("\n")));
+
+            assertThat(stream.rest()).contains("event: problem", "unauthorized");
+        }
+        gateway.close();
+        assertThat(entries("credential=\"kafka\"", "/v1/export", "repeats=\"2\""))
+                .hasSize(1);
+    }
+
+    @Test
+    void aModeratorIsRecordedOnEitherPortButAUserIsNot() {
+        String moderator = TestTokens.longLived("mo", "moderate");
+        String text = "{\"text\":\"the words of a comment\"}";
+        var first = TestJson.tree(call(gateway.httpAddress(), ANN, "POST /v1/posts/p/comments", text)
+                .body());
+        var second = TestJson.tree(call(gateway.httpAddress(), ANN, "POST /v1/posts/q/comments", text)
+                .body());
+        String id = first.get("id").asText();
+        String version = TestJson.tree(call(node.adminAddress(), moderator, "GET /v1/admin/comments/" + id, "")
+                        .body())
+                .get("version")
+                .asText();
+        String verdict = "{\"status\":\"filtered\",\"version\":\"" + version + "\"}";
+
+        assertThat(call(node.adminAddress(), moderator, "PUT /v1/admin/comments/" + id + "/status", verdict)
+                        .status())
+                .isEqualTo(200);
+        assertThat(call(gateway.httpAddress(), moderator, "DELETE /v1/posts/p/comments/" + id, "")
+                        .status())
+                .isEqualTo(204);
+        assertThat(call(
+                                gateway.httpAddress(),
+                                ANN,
+                                "DELETE /v1/posts/q/comments/"
+                                        + second.get("id").asText(),
+                                "")
+                        .status())
+                .isEqualTo(204);
+
+        assertThat(entries("completed", "user=\"mo\"", id, "filtered", "status=\"200\""))
+                .hasSize(1);
+        assertThat(entries("completed", "user=\"mo\"", id, "DELETE", "forwarded"))
+                .hasSize(1);
+        assertThat(entries("\"ann\"")).isEmpty();
+        log.assertContainsNoneOf("the words of a comment", moderator);
+    }
+
+    @Test
+    void aFloodOfRejectionsIsCountedAndHidesNoStolenCredential() throws IOException {
+        String stolen = credential("prometheus", Role.METRICS);
+        int before = entries("rejected").size();
+
+        for (int i = 0; i < 500; i++) {
+            String from = "X-Forwarded-For: 192.0.2." + i % 250;
+            assertThat(call(node.adminAddress(), "a-guess-at-a-token-" + i, "GET /v1/export", "", from)
+                            .status())
+                    .isEqualTo(401);
+            assertThat(call(node.httpAddress(), ANN + i, "GET /v1/me/likes", "", from)
+                            .status())
+                    .isEqualTo(401);
+        }
+        assertThat(call(node.adminAddress(), stolen, "POST /v1/admin/erasures", "{}")
+                        .status())
+                .isEqualTo(403);
+
+        assertThat(entries("rejected", "credential=\"prometheus\"", "/v1/admin/erasures"))
+                .hasSize(1);
+        node.close();
+        assertThat(entries("rejected").size() - before).isBetween(AuditLog.KINDS_MAX, 3 * (2 * AuditLog.KINDS_MAX + 1));
+        assertThat(entries("rejected", "omitted=")).hasSize(2);
+        assertThat(entries("rejected", "client=\"192.0.2.1\"", "repeats=\"1\"")).hasSize(2);
+        log.assertContainsNoneOf("a-guess-at-a-token", ANN, stolen);
+    }
+}

@@ -30,7 +30,6 @@ x-node: &node
 x-environment: &environment
   LIKEWISE_CLUSTER: prod
   LIKEWISE_LOG_FORMAT: json
-  LIKEWISE_BACKUP_DIR: /backups
 
 x-balancer: &balancer
   image: ${HAPROXY_IMAGE:-haproxy:2.6}

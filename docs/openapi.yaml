@@ -3200,22 +3200,17 @@ paths:
           $ref: "#/components/responses/Problem"
   /v1/admin/backup:
     post:
-      operationId: backUp
+      operationId: beginBackup
       tags: ["Admin: data"]
       security:
         - {}
         - adminToken: [admin]
-      summary: Back up the store
+      summary: Prepare a backup
       description: >-
-        Copies the store to a new directory in `backup-dir` while writes continue, and responds once the copy is
-        durable and verified. The response is 409 if another backup is running, the directory cannot be used, `backup-dir` is not
-        set, or the node is still joining. If the node has generated a `visitor.key`, the backup includes that secret.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              $ref: "#/components/schemas/BackupName"
+        Takes a checkpoint of the store while writes continue, verifies it, and lists its files, which `likewise backup`
+        then copies. The node releases them when it learns the outcome, or after ten minutes without a read. The response
+        is 409 if the node is still joining, or if another backup was read in the last 30 seconds. If the node has
+        generated a `visitor.key`, the backup includes that secret.
       responses:
         "200":
           description: The backup contains all taps that were acknowledged before the call.
@@ -3223,6 +3218,91 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Backup"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/backups/{backup}/content:
+    parameters:
+      - name: backup
+        in: path
+        required: true
+        description: The backup's `id`.
+        schema:
+          type: string
+    get:
+      operationId: readBackup
+      tags: ["Admin: data"]
+      security:
+        - {}
+        - adminToken: [admin]
+      summary: Read a part of a backup's file
+      parameters:
+        - name: file
+          in: query
+          required: true
+          description: The `name` of one of the backup's files.
+          schema:
+            type: string
+        - name: offset
+          in: query
+          description: The number of bytes to skip.
+          schema:
+            type: integer
+            format: int64
+            minimum: 0
+            maximum: 999999999999999
+            default: 0
+      responses:
+        "200":
+          description: Up to 4 MiB, or nothing at the end of the file.
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/backups/{backup}/outcome:
+    parameters:
+      - name: backup
+        in: path
+        required: true
+        description: The backup's `id`.
+        schema:
+          type: string
+    put:
+      operationId: finishBackup
+      tags: ["Admin: data"]
+      security:
+        - {}
+        - adminToken: [admin]
+      summary: Report whether a backup has reached its destination
+      description: >-
+        Releases the backup's files. The node's backup alerts depend on this report, which other nodes of the same cluster
+        accept too. The response is 409 if the backup is of another cluster.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/BackupOutcome"
+      responses:
+        "200":
+          description: The node has recorded the outcome.
+          content:
+            application/json:
+              schema:
+                type: object
         "400":
           $ref: "#/components/responses/Problem"
         "403":
@@ -5482,8 +5562,12 @@ components:
           description: Whether the retirement would survive the loss of this node's disk.
     Backup:
       type: object
-      required: [replica, at, bytes, name, path]
+      required: [id, cluster_id, replica, at, files]
       properties:
+        id:
+          type: string
+        cluster_id:
+          type: string
         replica:
           type: string
           description: The replica whose store was copied.
@@ -5491,14 +5575,21 @@ components:
           type: string
           format: date-time
           description: When the backup began, by this node's clock.
-        bytes:
-          type: integer
-          description: The size of the store's files in it.
-        name:
-          type: string
-        path:
-          type: string
-          description: Its directory on the node's machine.
+        files:
+          type: array
+          description: Copy them in this order, so that only a complete copy has the last one.
+          items:
+            type: object
+            required: [name, bytes, sha256]
+            properties:
+              name:
+                type: string
+                description: The path in the backup's directory.
+              bytes:
+                type: integer
+                format: int64
+              sha256:
+                type: string
     Member:
       type: object
       required: [replica, region, node, incarnation, gossip, http, retired]
@@ -6400,15 +6491,22 @@ components:
           items:
             type: string
             enum: [added, missing, unchanged, other_date, superseded, conflict, erased, too_old, future, orphan, not_allowed]
-    BackupName:
+    BackupOutcome:
       type: object
-      required: [name]
+      required: [cluster_id, at]
       additionalProperties: false
       properties:
-        name:
+        cluster_id:
           type: string
-          pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$"
-          description: The name of the backup and of its directory, which must be empty or not exist.
+          pattern: "^[0-9a-f]{16}$"
+          description: As in the backup.
+        at:
+          type: string
+          format: date-time
+          description: As in the backup.
+        failure:
+          type: string
+          description: Why the backup has not reached its destination. Omit it if it has.
     ErasureRequests:
       type: object
       additionalProperties: false

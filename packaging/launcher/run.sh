@@ -62,8 +62,8 @@ run() {
             # Long computations where only throughput counts.
             flags='-XX:+UseParallelGC -Dio.netty.leakDetection.level=disabled'
             ;;
-        notify | archive)
-            # Consumers run for months, so the optimizing compiler pays off. On running out of memory they exit, to be restarted.
+        notify | archive | backup | restore)
+            # These run for long, so the optimizing compiler pays off. On running out of memory they exit, to be restarted.
             flags='-XX:+UseSerialGC -Xmx512m -XX:+ExitOnOutOfMemoryError'
             ;;
         *)

@@ -377,14 +377,14 @@ groups:
           description: "Likes since the last successful backup exist only on the nodes' disks. Fix the cause that the node reports, then create a backup."
           runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisebackupfailed
       - alert: LikewiseBackupOld
-        # Applies only to nodes that create backups. Set the threshold to twice your backup interval.
-        expr: likewise_backup_age_seconds > 2 * 86400
+        # Applies to nodes with the setting backup-age-limit, also if they have never been backed up.
+        expr: likewise_backup_age_seconds > likewise_backup_age_limit_seconds
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "the newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
-          description: "Likes since that backup exist only on the nodes' disks. Create a backup now, then find out why your backup job does not."
+          summary: "{{ $labels.instance }} has not been backed up for {{ $value | humanizeDuration }}"
+          description: "Likes since the last backup exist only on the nodes' disks. Create a backup now, then find out why your backup job does not."
           runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisebackupold
       - alert: LikewiseWorkerFailing
         expr: likewise_worker_failing > 0

@@ -54,13 +54,23 @@ tests:
               runbook_url: docs/how-to/operate/runbooks/keys.md#likewisekeyfilesunusable
       - eval_time: 7h
         alertname: LikewiseKeyFilesUnusable
-  - name: backups are no longer created
+  - name: a backup is missed
     interval: 1h
     input_series:
       - series: 'likewise_backup_age_seconds{instance="us-1"}'
         values: '0+3600x72'
+      - series: 'likewise_backup_age_limit_seconds{instance="us-1"}'
+        values: '129600x72'
+      # This node is backed up every day.
+      - series: 'likewise_backup_age_seconds{instance="us-2"}'
+        values: '0+3600x23 0+3600x23 0+3600x24'
+      - series: 'likewise_backup_age_limit_seconds{instance="us-2"}'
+        values: '129600x72'
+      # This one was backed up once by hand, and has no limit.
+      - series: 'likewise_backup_age_seconds{instance="dev"}'
+        values: '0+3600x72'
     alert_rule_test:
-      - eval_time: 47h
+      - eval_time: 35h
         alertname: LikewiseBackupOld
       - eval_time: 50h
         alertname: LikewiseBackupOld
@@ -69,8 +79,8 @@ tests:
               instance: 'us-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'the newest backup of us-1 is 2d 2h 0m 0s old'
-              description: "Likes since that backup exist only on the nodes' disks. Create a backup now, then find out why your backup job does not."
+              summary: 'us-1 has not been backed up for 2d 2h 0m 0s'
+              description: "Likes since the last backup exist only on the nodes' disks. Create a backup now, then find out why your backup job does not."
               runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisebackupold
   - name: the first backup fails, and a later one succeeds
     interval: 1h

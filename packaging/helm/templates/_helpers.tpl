@@ -66,9 +66,6 @@ securityContext:
   "gossip-tls-cert-file" "/run/likewise/link/tls.crt"
   "gossip-tls-key-file" "/run/likewise/link/tls.key"
   "gossip-tls-ca-file" "/run/likewise/link/ca.crt" }}
-{{- if .Values.backups.enabled }}
-  {{- $_ := set $own "backup-dir" "/backups" }}
-{{- end }}
 {{- with .Values.cell }}
   {{- $_ := set $own "cell" . }}
 {{- end }}

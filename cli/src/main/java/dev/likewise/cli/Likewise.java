@@ -1,11 +1,11 @@
 package dev.likewise.cli;
 
+import dev.likewise.cli.backup.BackupCommand;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.CommandGroup;
 import dev.likewise.cli.base.DurationConverter;
 import dev.likewise.cli.base.HelpLayout;
 import dev.likewise.cli.command.AuditCommand;
-import dev.likewise.cli.command.BackupCommand;
 import dev.likewise.cli.command.CellsCommand;
 import dev.likewise.cli.command.ChangesCommand;
 import dev.likewise.cli.command.CompletionCommand;

@@ -112,10 +112,11 @@ final class NodeInstance implements AutoCloseable {
         verifier = new FileVerifier(store::current, settings.audit().intervalMillis(), clock::ticks, supervisor);
         backups = new StoreBackups(
                 files,
-                settings.node().backupDir(),
+                settings.node().backupAgeLimitMillis(),
                 engine::store,
                 engine.lifecycle()::lacksData,
                 Clock.systemUTC(),
+                clock::ticks,
                 supervisor);
         auditor = new Auditor(
                 settings.audit(),

@@ -2,7 +2,6 @@ package dev.likewise.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.likewise.common.HostPort.ListenException;
-import dev.likewise.common.Trees;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.cells.gateway.LinkPool;
 import dev.likewise.node.config.ApiSettings;
@@ -107,10 +106,7 @@ public final class Preflight {
     /** Returns the problems of this machine that a node's health does not cover, each with its remedy. */
     public static List<String> warnings(NodeConfig config) {
         int files = config.api().limits().connectionsMax() + StoreSettings.OPEN_FILES_MAX;
-        return Stream.of(
-                        tooFewFiles(files),
-                        volatileDisk(config.data().toAbsolutePath()),
-                        config.settings().node().backupDir().flatMap(Preflight::unusableForBackups))
+        return Stream.of(tooFewFiles(files), volatileDisk(config.data().toAbsolutePath()))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -136,17 +132,6 @@ public final class Preflight {
                     + " in its systemd unit");
         }
         return Optional.empty();
-    }
-
-    /** A node still starts, because it can serve without backups. */
-    private static Optional<String> unusableForBackups(Path dir) {
-        try {
-            Trees.requireWritable(dir);
-            return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of("Backups will fail, because " + dir
-                    + " cannot be written: set backup-dir to a directory that this user owns");
-        }
     }
 
     private static Optional<String> volatileDisk(Path dir) {

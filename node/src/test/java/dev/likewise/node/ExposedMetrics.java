@@ -2,7 +2,6 @@ package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.TestAuthority;
@@ -43,13 +42,9 @@ public final class ExposedMetrics {
 
     private static Scrape scrape(Path dir) throws Exception {
         TestAuthority authority = new TestAuthority("authority");
-        try (MeasuredCluster cluster = new MeasuredCluster(dir, config -> withGossipTls(config, authority, dir))) {
+        try (MeasuredCluster cluster = new MeasuredCluster(
+                dir, config -> withGossipTls(config, authority, dir).with("backup-age-limit", "36h"))) {
             cluster.tap(cluster.us, "POST", "p", "u");
-            cluster.us
-                    .backups()
-                    .backUp(new BackupName("any"))
-                    .toCompletableFuture()
-                    .join();
             // A timer appears only after its first observation, which this scrape provides.
             MeasuredCluster.scrape(cluster.us);
             MeasuredCluster.awaitIn(

@@ -1,9 +1,12 @@
 package dev.likewise.node;
 
+import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node.LocalRegions;
+import dev.likewise.node.api.Backups;
+import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes.SubmitResult;
@@ -12,6 +15,9 @@ import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.LenientSettings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -58,7 +65,6 @@ public final class TestCluster implements AutoCloseable {
                 .with("admin", "127.0.0.1:0")
                 .with("gossip", "127.0.0.1:0")
                 .with("chaos", "true")
-                .with("backup-dir", dir.toString())
                 .with("shards", "4")
                 .with("writers", "2")
                 .with("memory-budget", "64MiB")
@@ -226,5 +232,38 @@ public final class TestCluster implements AutoCloseable {
     public void close() {
         // Closing in parallel would be faster, but an operator stops nodes one by one.
         nodes.values().forEach(Node::close);
+    }
+
+    /** Copies a backup into a directory, as {@code likewise backup} does. */
+    public static Backup backUp(Node node, Path to) {
+        Backups backups = node.backups();
+        Backup backup = backups.begin().toCompletableFuture().join();
+        try {
+            PrivateFiles.createDirectories(to.resolve("db"));
+            for (Backups.BackupFile file : backup.files()) {
+                try (FileChannel out = PrivateFiles.open(to.resolve(file.name()))) {
+                    while (out.position() < file.bytes()) {
+                        out.write(ByteBuffer.wrap(backups.read(backup.id(), file.name(), out.position())
+                                .toCompletableFuture()
+                                .join()));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        finish(backups, backup, Optional.empty());
+        return backup;
+    }
+
+    /** Begins a backup, and reports that its destination has failed. */
+    public static void failBackup(Node node, String reason) {
+        finish(node.backups(), node.backups().begin().toCompletableFuture().join(), Optional.of(reason));
+    }
+
+    private static void finish(Backups backups, Backup backup, Optional<String> failure) {
+        backups.finish(backup.id(), backup.clusterId(), backup.at(), failure)
+                .toCompletableFuture()
+                .join();
     }
 }

@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -23,14 +23,10 @@ import picocli.CommandLine.Option;
  * the parser rejects all others.
  */
 public abstract class ClientCommand extends BaseCommand {
-    private static final String CA_VARIABLE = "LIKEWISE_CA_FILE";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
-    @Option(
-            names = "--ca-file",
-            paramLabel = "FILE",
-            description = "A PEM file with the CA certificates to trust for TLS. Default: LIKEWISE_CA_FILE.")
-    Path caFile;
+    @Mixin
+    TrustOption trustOption = new TrustOption();
 
     @Option(
             names = "--timeout",
@@ -99,24 +95,7 @@ public abstract class ClientCommand extends BaseCommand {
 
     /** The certificates to trust. */
     protected Trust trust() {
-        if (caFile != null) {
-            return trust("--ca-file", caFile);
-        }
-        return variable(CA_VARIABLE)
-                .map(file -> trust(CA_VARIABLE, Path.of(file.trim())))
-                .orElse(Trust.DEFAULT);
-    }
-
-    private static Trust trust(String option, Path file) {
-        try {
-            return Trust.in(file);
-        } catch (IOException e) {
-            throw Failure.unreadable(option, file, e);
-        } catch (CertificateException e) {
-            throw Failure.usage(
-                    option + ": " + file + " does not hold certificates (expected: PEM, -----BEGIN CERTIFICATE-----)",
-                    e);
-        }
+        return trustOption.read(shell);
     }
 
     /** Reads the lines of the UTF-8 file that an option names, ignoring a byte order mark. */

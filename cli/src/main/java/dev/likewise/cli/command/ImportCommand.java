@@ -237,7 +237,11 @@ public final class ImportCommand extends ClientCommand {
             Instant last = new Rebuild(
                             registers,
                             cursor -> requireOwnOrEmpty(target.parts().get(0), cursor))
-                    .read(archive.open(input, trust(), shell.environment()), limit, output::note, output::progress);
+                    .read(
+                            archive.open("archive", input, trust(), shell.environment()),
+                            limit,
+                            output::note,
+                            output::progress);
             DumpConverter lines =
                     new DumpConverter(line -> out.append(line.toFileJson()).append('\n'));
             registers.writeTo(lines);

@@ -199,7 +199,6 @@ final class LocalCluster implements AutoCloseable {
                     .with("http", hosts.clients() + ":" + ports.http(k))
                     .with("admin", hosts.operators() + ":" + ports.admin(k))
                     .with("gossip", "127.0.0.1:" + ports.gossip(k))
-                    .with("backup-dir", directory().resolve(data + ".backups").toString())
                     .with("peer", peers);
             if (!cell.equals(NO_CELL)) {
                 config = config.with("cell", cell);

@@ -1,17 +1,25 @@
 package dev.likewise.cli.local;
 
+import dev.likewise.cli.backup.BackupCommand;
+import dev.likewise.cli.backup.BackupLocation;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.Confirmation;
+import dev.likewise.cli.base.TrustOption;
+import dev.likewise.cli.consumer.archive.ArchiveOptions;
+import dev.likewise.cli.consumer.archive.ArchiveStorage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.node.runtime.disk.Restore;
 import dev.likewise.node.runtime.disk.Restore.Restorable;
 import dev.likewise.node.runtime.disk.Restore.Restored;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -28,24 +36,17 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  likewise restore monday --backup-dir /var/backups --data /srv/likewise --join 5f0c2a9e41d7b863",
-            "  likewise restore /mnt/copied/eu-2026-11-29 --data /var/lib/likewise/data --only-member --yes"
+            "  likewise restore /var/backups/monday --data /srv/likewise --join 5f0c2a9e41d7b863",
+            "  likewise restore s3://cold/backups/monday --data /var/lib/likewise/data --only-member --yes"
         })
 public final class RestoreCommand extends BaseCommand {
-    private static final String BACKUP_DIR_VARIABLE = "LIKEWISE_BACKUP_DIR";
-
     @Parameters(
-            paramLabel = "NAME|DIR",
-            description = "The name of a backup in --backup-dir, or the directory of a backup. A value with '/' is a"
-                    + " directory. If all members wait for each other, it can also be a quarantined store:"
-                    + " DIR/quarantined/INCARNATION.")
+            paramLabel = "BACKUP",
+            description =
+                    "The directory of a backup, or s3://BUCKET/PATH, which is downloaded into --data first; a PATH"
+                            + " above the backups lists them. If all members wait for each other, it can also be a quarantined"
+                            + " store: DIR/quarantined/INCARNATION.")
     String source;
-
-    @Option(
-            names = "--backup-dir",
-            paramLabel = "DIR",
-            description = "The node's directory for backups. Default: LIKEWISE_BACKUP_DIR, else the current directory.")
-    Path backupDir;
 
     @Option(
             names = "--data",
@@ -70,10 +71,51 @@ public final class RestoreCommand extends BaseCommand {
     @Mixin
     Confirmation confirmation;
 
+    @Mixin
+    ArchiveOptions s3 = new ArchiveOptions();
+
+    @Mixin
+    TrustOption trust;
+
     @Override
     protected int run(Output output) {
-        rejectUnless(!source.contains("/"), "if the backup is given as a directory", "--backup-dir");
-        Path backup = backup();
+        boolean remote = source.contains("://");
+        rejectUnless(remote, "without an s3:// backup", ArchiveOptions.names());
+        rejectUnless(remote, "without an s3:// backup", "--ca-file");
+        if (!remote) {
+            return restore(Path.of(source), output);
+        }
+        try (ArchiveStorage storage = s3.open(BackupCommand.LOCATION, source, trust.read(shell), shell.environment())) {
+            BackupLocation location = new BackupLocation(storage);
+            List<String> files = location.files();
+            // Report mistakes before the download, which may take hours.
+            if (onlyMember == (join != null)) {
+                throw Failure.usage("specify either --only-member, to start a new cluster with this data, or --join"
+                        + " CLUSTER_ID, to replace a lost node in its running cluster");
+            }
+            Optional.ofNullable(join).ifPresent(RestoreCommand::clusterId);
+            Path download = Restore.downloadDirectory(data);
+            try {
+                Trees.remove(download);
+                for (String file : files) {
+                    output.progress("downloading " + file);
+                    location.download(file, download);
+                }
+                return restore(download, output);
+            } catch (IOException e) {
+                throw Failure.usage(
+                        "cannot download " + source + " into " + data + " (" + Trees.reason(e)
+                                + "): check the connection, and that the disk has room for twice the backup",
+                        e);
+            } finally {
+                Trees.remove(download);
+            }
+        } catch (IOException e) {
+            throw ArchiveOptions.unusable(BackupCommand.LOCATION, source, e);
+        }
+    }
+
+    private int restore(Path backup, Output output) {
         Restore restore = new Restore(backup, data, Optional.ofNullable(join).map(RestoreCommand::clusterId));
         Restorable restorable = restore.preview();
         if (onlyMember == (join != null)) {
@@ -104,16 +146,6 @@ public final class RestoreCommand extends BaseCommand {
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage());
         }
-    }
-
-    private Path backup() {
-        Optional<Path> below = Optional.ofNullable(backupDir)
-                .or(() -> Optional.ofNullable(shell.environment().get(BACKUP_DIR_VARIABLE))
-                        .filter(text -> !text.isEmpty())
-                        .map(Path::of));
-        return source.contains("/") || below.isEmpty()
-                ? Path.of(source)
-                : below.get().resolve(source);
     }
 
     private String describe(Restorable restorable) {

@@ -52,7 +52,7 @@ class CellRecoveryTest {
         a = nodes.get("eu");
         gateway = cells.gateway("eu");
         TestCluster.likes(a, 0, LIKES);
-        succeeds("backup", "before", "--yes", "--admin", admin(a));
+        succeeds("backup", "before", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         b = nodes.start(nodes.config("eu", "eu-b").with("cell", "b"));
         await().until(() -> b.view().notReady().isEmpty());
     }
@@ -192,7 +192,7 @@ class CellRecoveryTest {
                         .toCompletableFuture()
                         .get()
                         .isRunning());
-        succeeds("backup", "during", "--yes", "--admin", admin(a));
+        succeeds("backup", "during", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         a.retirements().retire(absent.view().self());
         split();
         NodeConfig config = lose("eu", a, "eu-1");
@@ -267,7 +267,7 @@ class CellRecoveryTest {
     @Test
     void restoreTestCannotReplaceOrEraseTheLiveCell() {
         split();
-        succeeds("backup", "after", "--yes", "--admin", admin(a));
+        succeeds("backup", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         NodeConfig config = replacements.config("eu", "eu-1").with("cell", "a");
         restore("after", config);
         Node spare = replacements.start(config);
@@ -316,7 +316,7 @@ class CellRecoveryTest {
     @Test
     void survivorWithTheNameOfItsReplacementIsToldHowToJoin() throws Exception {
         split();
-        succeeds("backup", "after", "--yes", "--admin", admin(b));
+        succeeds("backup", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(b));
         TestCluster.tap(b, "late", usersOf("b").get(0), true).join();
         NodeConfig ofB = stopB();
         NodeConfig config = replacements.config("eu", "eu-b").with("cell", "b");
@@ -452,7 +452,7 @@ class CellRecoveryTest {
     @Test
     void backupOfAnotherCellIsRejected() {
         split();
-        succeeds("backup", "after", "--yes", "--admin", admin(a));
+        succeeds("backup", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         NodeConfig config = lose("eu-b", b, "eu-1");
         restore("after", config);
 
@@ -578,7 +578,7 @@ class CellRecoveryTest {
         TestCluster.tap(b, "p0", user, true).join();
         succeeds("export", dump, "--admin", admin(b));
         TestCluster.tap(b, "p1", user, true).join();
-        succeeds("backup", "later", "--yes", "--admin", admin(b));
+        succeeds("backup", "later", "--to", dir.resolve("unsplit/b").toString(), "--yes", "--admin", admin(b));
         Node recovered = replacements.start(lose("eu", b, "new").with("bootstrap", "true"));
         await().until(() -> recovered.cell().mismatch().isPresent());
         succeeds("import", dump, "--admin", admin(recovered));

@@ -30,7 +30,7 @@ class CheckOptionTest {
 
     @Test
     void validSettingsPassAndCreateNothing() {
-        assertPasses(NODE + " --auth visitor --backup-dir DIR/backups");
+        assertPasses(NODE + " --auth visitor --backup-age-limit 36h");
         assertPasses(GATEWAY);
 
         assertThat(dir).isEmptyDirectory();
@@ -103,14 +103,6 @@ class CheckOptionTest {
         CommandRun run = assertPasses(NODE.replace("DIR", "/dev/shm/likewise-check") + " --json");
 
         assertThat(run.out()).contains("a reboot loses");
-    }
-
-    @Test
-    void unusableBackupDirectoryPassesWithAWarning() throws IOException {
-        Files.createFile(dir.resolve("file"));
-
-        assertThat(assertPasses(NODE + " --backup-dir DIR/file --json").out()).contains("Backups will fail");
-        assertThat(assertPasses(NODE + " --backup-dir DIR/new --json").out()).doesNotContain("Backups");
     }
 
     private CommandRun assertPasses(String line) {

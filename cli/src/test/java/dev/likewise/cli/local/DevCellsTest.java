@@ -133,7 +133,8 @@ class DevCellsTest {
     @Test
     void nodeCommandsSentToAGatewayPointToTheNodes() {
         String gateway = banner("us +http.*", 2);
-        for (String command : List.of("cells list", "cluster peers", "export", "cluster audit", "backup monday")) {
+        for (String command :
+                List.of("cells list", "cluster peers", "export", "cluster audit", "backup --to backups")) {
             CommandRun rejected = run(command + " --admin " + gateway);
 
             assertThat(rejected.exitCode()).as(rejected.toString()).isEqualTo(ExitCode.REJECTED);

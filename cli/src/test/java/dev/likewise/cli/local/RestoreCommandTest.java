@@ -10,8 +10,6 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,8 +30,6 @@ class RestoreCommandTest {
             "us-1",
             "--data",
             data.toString(),
-            "--backup-dir",
-            dir.resolve("backups").toString(),
             "--bootstrap",
             "--http",
             "127.0.0.1:0",
@@ -54,12 +50,24 @@ class RestoreCommandTest {
             before = running.json().text("replica");
             CommandRun.of("like", "p1", "--user", "u1", "--url", running.json().text("http"));
             CommandRun made = CommandRun.of(
-                    "backup", "--yes", "monday", "--admin", running.json().text("admin"));
+                    "backup",
+                    "--yes",
+                    "monday",
+                    "--to",
+                    dir + "/backups",
+                    "--admin",
+                    running.json().text("admin"));
             assertThat(made.out()).startsWith("backup of " + before + " as of ");
             CommandRun rejected = CommandRun.of(
-                    "backup", "--yes", "monday", "--admin", running.json().text("admin"));
+                    "backup",
+                    "--yes",
+                    "monday",
+                    "--to",
+                    dir + "/backups",
+                    "--admin",
+                    running.json().text("admin"));
             assertThat(rejected.exitCode()).isEqualTo(ExitCode.REJECTED);
-            assertThat(rejected.err()).contains("is not empty, it holds 'SHA256SUMS': choose another name");
+            assertThat(rejected.err()).contains("is not empty: choose another name");
         }
         assertThat(CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString())
                         .err())
@@ -99,32 +107,27 @@ class RestoreCommandTest {
     }
 
     @Test
-    void nameIsResolvedInTheBackupDirectory() throws IOException {
+    void dryRunVerifiesTheBackup() throws IOException {
         String replica;
         try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
             replica = running.json().text("replica");
-            CommandRun.of("backup", "--yes", "monday", "--admin", running.json().text("admin"));
+            CommandRun.of(
+                    "backup",
+                    "--yes",
+                    "monday",
+                    "--to",
+                    dir + "/backups",
+                    "--admin",
+                    running.json().text("admin"));
         }
         Path backups = dir.resolve("backups");
-        String[] restore = {"restore", "monday", "--data", dir + "/again", "--only-member", "--dry-run"};
-        String[] restoreFrom = Arrays.copyOf(restore, restore.length + 2);
-        restoreFrom[restore.length] = "--backup-dir";
-        restoreFrom[restore.length + 1] = backups.toString();
+        String[] restoreFrom = {"restore", backups + "/monday", "--data", dir + "/again", "--only-member", "--dry-run"};
 
         assertThat(CommandRun.of(restoreFrom).out()).startsWith("would restore " + replica);
-        assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", backups.toString()), restore)
-                        .out())
-                .startsWith("would restore " + replica);
-        assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), restoreFrom)
-                        .out())
-                .startsWith("would restore " + replica);
-        assertThat(CommandRun.of(restore).err())
+        assertThat(CommandRun.of("restore", "monday", "--data", dir + "/again", "--only-member")
+                        .err())
                 .isEqualTo(
                         "likewise: 'monday' is not a backup (there is no such directory): specify a directory created by 'likewise backup'\n");
-        String[] path = {"restore", backups + "/monday", "--data", dir + "/again", "--only-member"};
-        assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), path)
-                        .err())
-                .contains("nothing was restored: confirm by typing 'yes'");
 
         Files.delete(backups.resolve("monday/db/CURRENT"));
         assertThat(CommandRun.of(restoreFrom).err()).contains("is damaged");
@@ -136,7 +139,14 @@ class RestoreCommandTest {
         String replica;
         try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
             replica = running.json().text("replica");
-            CommandRun.of("backup", "--yes", "monday", "--admin", running.json().text("admin"));
+            CommandRun.of(
+                    "backup",
+                    "--yes",
+                    "monday",
+                    "--to",
+                    dir + "/backups",
+                    "--admin",
+                    running.json().text("admin"));
         }
         CommandRun run = CommandRun.of(
                 "restore", "--yes", backup.toString(), "--data", dir + "/again", "--only-member", "--json");
@@ -170,7 +180,14 @@ class RestoreCommandTest {
     void verifyNamesEveryDamagedFile() throws IOException {
         Path backup = dir.resolve("backups/monday");
         try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
-            CommandRun.of("backup", "--yes", "monday", "--admin", running.json().text("admin"));
+            CommandRun.of(
+                    "backup",
+                    "--yes",
+                    "monday",
+                    "--to",
+                    dir + "/backups",
+                    "--admin",
+                    running.json().text("admin"));
         }
         CommandRun intact = CommandRun.of("backup", "verify", backup.toString());
         assertThat(intact.lines()).containsExactly(backup + " is intact");

@@ -274,11 +274,15 @@ public final class Admin {
     public record Retirement(String replica, List<String> knownBy, boolean safe) {}
 
     /**
-     * A durable backup.
+     * A backup that a node offers.
      *
-     * @param path its directory on the node's machine
+     * @param at when it started, by the node's clock
+     * @param files in the order in which to copy them, so that only a complete copy has the last one
      */
-    public record Backup(String replica, Instant at, long bytes, String path) {}
+    public record Backup(String id, String clusterId, String replica, Instant at, List<BackupFile> files) {}
+
+    /** A file of a backup, named by its path in the backup's directory. */
+    public record BackupFile(String name, long bytes, String sha256) {}
 
     /**
      * A check of counters against likes.

@@ -20,6 +20,7 @@ import dev.likewise.client.Admin.ServerStatus;
 import dev.likewise.client.Admin.Split;
 import dev.likewise.client.Admin.Stats;
 import java.net.URI;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -220,9 +221,32 @@ public final class AdminClient implements AutoCloseable {
         return port.call(post("retire", Map.of("replica", replica)), Retirement.class);
     }
 
-    /** Copies the store to a new directory in the node's {@code backup-dir}. The node continues after a timeout. */
-    public NodeResponse<Backup> backUp(String name) {
-        return port.call(post("backup", Map.of("name", name)), Backup.class);
+    /**
+     * Makes the node prepare a backup, for which it reads its whole store. Copy the files with {@link #readBackup}, and
+     * then call {@link #finishBackup}.
+     */
+    public NodeResponse<Backup> beginBackup() {
+        return port.call(post("backup", Map.of()), Backup.class);
+    }
+
+    /** Returns the next part of a backup's file, which is empty at its end. */
+    public byte[] readBackup(Backup backup, String file, long offset) {
+        Request request =
+                get("backups/{}/content", backup.id()).query("file", file).query("offset", Long.toString(offset));
+        return port.join(port.sendForResponse(request, HttpResponse::body));
+    }
+
+    /**
+     * Reports the outcome of a backup to any node of its cluster, whose alerts depend on it.
+     *
+     * @param failure why the backup has not reached its destination; empty if it has
+     */
+    public void finishBackup(Backup backup, Optional<String> failure) {
+        Map<String, String> body = new LinkedHashMap<>(
+                Map.of("cluster_id", backup.clusterId(), "at", backup.at().toString()));
+        failure.ifPresent(reason -> body.put("failure", reason));
+        port.call(
+                Request.write("PUT", PREFIX + "backups/{}/outcome", backup.id()).json(body));
     }
 
     /**

@@ -17,11 +17,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,8 +106,13 @@ class AdminClientTest {
         AdminClient admin = closing(
                 AdminClient.builder(TestCells.adminUrl(node)).token(() -> token).build());
 
-        assertThatThrownBy(() -> admin(node).backUp("first")).isInstanceOf(RejectedException.class);
-        assertThat(Path.of(admin.backUp("first").value().path())).isNotEmptyDirectory();
+        assertThatThrownBy(() -> admin(node).beginBackup()).isInstanceOf(RejectedException.class);
+        Admin.Backup backup = admin.beginBackup().value();
+        assertThatThrownBy(() -> admin(node).readBackup(backup, "backup", 0)).isInstanceOf(RejectedException.class);
+        assertThat(admin.readBackup(backup, "backup", 0))
+                .asString(StandardCharsets.UTF_8)
+                .startsWith("likewise backup 1");
+        admin.finishBackup(backup, Optional.empty());
         String id = admin.startAudit(List.of(), false).value().id();
         await().until(() -> admin.audit(id).value().state() == Admin.AuditState.DONE);
         assertThat(admin.audit(id).value().drift()).isEmpty();
@@ -117,7 +124,7 @@ class AdminClientTest {
                 AdminClient admin = AdminClient.builder(node.url()).build()) {
             node.play(ScriptedNode.hangUp());
 
-            assertThatThrownBy(() -> admin.backUp("first")).isInstanceOf(OutcomeUnknownException.class);
+            assertThatThrownBy(() -> admin.beginBackup()).isInstanceOf(OutcomeUnknownException.class);
             assertThat(node.received).hasSize(1);
         }
     }

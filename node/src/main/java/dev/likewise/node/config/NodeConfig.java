@@ -84,13 +84,6 @@ public final class NodeConfig {
                 "more than the heartbeat interval, " + Units.DURATION.format(links.heartbeatMillis()));
         values.requireTogether("gossip-tls-cert-file", "gossip-tls-key-file");
         values.requireTogether("gossip-tls-cert-file", "gossip-tls-ca-file");
-        Path data = data().toAbsolutePath().normalize();
-        values.require(
-                node.backupDir()
-                        .filter(dir -> dir.toAbsolutePath().normalize().startsWith(data))
-                        .isEmpty(),
-                "backup-dir",
-                "a directory outside data, so that backups survive its loss");
         values.require(
                 api().auth().visitors().isEmpty() || values.has("visitor-key-file") || !values.has("peer"),
                 "auth",

@@ -113,13 +113,14 @@ public record Settings(
             Optional<HostPort> advertiseGossip,
 
             @Setting(
-                    name = "backup-dir",
+                    name = "backup-age-limit",
                     agree = LOCAL,
-                    expected = "a directory",
-                    help = "The directory for backups, which holds one subdirectory per backup and is created if"
-                            + " it does not exist. It must be outside data, preferably on another disk. Backups are"
-                            + " disabled without it.")
-            Optional<Path> backupDir,
+                    value = "0ms",
+                    range = "0ms to 366d",
+                    help =
+                            "The node warns if no backup has reached its destination for this long, even if there has never"
+                                    + " been one. Set it to 1.5 times the interval of your backups; 0ms disables the warning.")
+            long backupAgeLimitMillis,
 
             @Setting(
                     name = "disk-free-percent-min",

@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -111,13 +113,18 @@ public final class Json {
         return new SimpleModule()
                 .addSerializer(Instant.class, as(Json::time))
                 .addSerializer(Path.class, as(Path::toString))
+                .addSerializer(ClusterId.class, as(ClusterId::toString))
                 .addSerializer(ReplicaId.class, as(ReplicaId::toString))
                 .addSerializer(Subject.class, as(Subject::id))
                 .addSerializer(VersionVector.class, as(Json::positions))
                 .addDeserializer(Instant.class, new FromStringDeserializer<Instant>(Instant.class) {
                     @Override
-                    protected Instant _deserialize(String text, DeserializationContext context) {
-                        return Instant.parse(text);
+                    protected Instant _deserialize(String text, DeserializationContext context) throws IOException {
+                        try {
+                            return Instant.parse(text);
+                        } catch (DateTimeParseException e) {
+                            throw context.weirdStringException(text, Instant.class, "not a time");
+                        }
                     }
                 });
     }

@@ -24,13 +24,17 @@ public final class CheckedText {
                 : (text + "# crc32c " + checksum(text) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
+    /** Returns the lines in the content of a file, or empty if it is empty or corrupt. */
+    public static Optional<List<String>> decode(byte[] content) {
+        List<String> all = List.of(new String(content, StandardCharsets.UTF_8).split("\n", -1));
+        return Optional.of(all.subList(0, Math.max(0, all.size() - 2)))
+                .filter(lines -> !lines.isEmpty() && Arrays.equals(encode(lines), content));
+    }
+
     /** Returns the lines of a file, or empty if it is missing, empty, corrupt or on a bad block. Blocks. */
     public static Optional<List<String>> read(Path file) throws FileSystemException {
         try {
-            byte[] content = Files.readAllBytes(file);
-            List<String> all = List.of(new String(content, StandardCharsets.UTF_8).split("\n", -1));
-            return Optional.of(all.subList(0, Math.max(0, all.size() - 2)))
-                    .filter(lines -> !lines.isEmpty() && Arrays.equals(encode(lines), content));
+            return decode(Files.readAllBytes(file));
         } catch (FileSystemException e) {
             // A file that cannot be opened, for lack of permission or descriptors, may well be intact.
             if (e instanceof NoSuchFileException) {

@@ -266,9 +266,9 @@ public enum Alert {
     BACKUP_OLD(
             WARNING,
             ofMinutes(10),
-            "the newest backup of {} is {} old",
+            "{} has not been backed up for {}",
             AT_RISK,
-            "Likes since that backup exist only on the nodes' disks.",
+            "Likes since the last backup exist only on the nodes' disks.",
             "Create a backup now, then find out why your backup job does not."),
     WORKER_FAILING(
             WARNING,

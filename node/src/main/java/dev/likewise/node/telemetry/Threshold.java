@@ -33,8 +33,7 @@ public enum Threshold {
     CERTIFICATE_REMAINING_SECONDS(21 * 86_400, Alert.CERTIFICATE_EXPIRING),
     /** Applies in addition, because a short-lived certificate is renewed closer to its expiry. */
     CERTIFICATE_REMAINING_SHARE(0.2, Alert.CERTIFICATE_EXPIRING),
-    UNKNOWN_KEY_TOKENS(10, Alert.UNKNOWN_TOKEN_KEYS),
-    BACKUP_AGE_SECONDS(2 * 86_400, Alert.BACKUP_OLD);
+    UNKNOWN_KEY_TOKENS(10, Alert.UNKNOWN_TOKEN_KEYS);
 
     private final double value;
 

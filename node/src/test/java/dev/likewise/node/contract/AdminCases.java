@@ -193,13 +193,33 @@ final class AdminCases {
     }
 
     private static List<ApiCase> backups() {
-        ApiCase backup = ApiCase.of("a backup", "POST", "/v1/admin/backup", "/v1/admin/backup")
-                .sendingJson("{\"name\":\"us-2026-01-31\"}");
+        ApiCase backup = ApiCase.of("a backup", "POST", "/v1/admin/backup", "/v1/admin/backup");
+        ApiCase read = ApiCase.of(
+                "a part of a backup",
+                "GET",
+                "/v1/admin/backups/{backup}/content",
+                "/v1/admin/backups/b1/content?file=backup&offset=7");
+        ApiCase finish = ApiCase.of(
+                        "a backup's outcome",
+                        "PUT",
+                        "/v1/admin/backups/{backup}/outcome",
+                        "/v1/admin/backups/b1/outcome")
+                .sendingJson(
+                        "{\"cluster_id\":\"5f0c2a9e41d7b863\",\"at\":\"2026-01-31T09:30:00Z\",\"failure\":\"full\"}");
         return List.of(
                 backup,
-                backup.named("a backup name with path traversal")
-                        .sendingJson("{\"name\":\"../us\"}")
-                        .rejectedFor("name"),
+                read,
+                read.named("a negative offset")
+                        .to("/v1/admin/backups/b1/content?file=backup&offset=-1")
+                        .rejectedFor("offset"),
+                failing(read, ErrorCode.NOT_FOUND).rejected(404, "not-found"),
+                failing(read, ErrorCode.BACKUP_FAILED).rejected(503, "backup-failed"),
+                finish,
+                finish.named("an outcome without a time")
+                        .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\"}")
+                        .rejectedFor("at"),
+                failing(finish, ErrorCode.BACKUP_REJECTED).rejected(409, "backup-rejected"),
+                failing(finish, ErrorCode.BACKUP_FAILED).rejected(503, "backup-failed"),
                 failing(backup, ErrorCode.BACKUP_RUNNING).rejected(409, "backup-running"),
                 failing(backup, ErrorCode.BACKUP_REJECTED).rejected(409, "backup-rejected"),
                 failing(backup, ErrorCode.BACKUP_FAILED).rejected(503, "backup-failed"));
@@ -292,7 +312,7 @@ final class AdminCases {
     }
 
     private static ApiCase failing(ApiCase backup, ErrorCode reason) {
-        return backup.named("a backup that fails with " + reason)
+        return backup.named(backup.name() + " that fails with " + reason)
                 .after(running -> running.backups.failure = new ServiceException(reason, "for a reason"));
     }
 

@@ -24,6 +24,7 @@ final class ParameterBoundaryCases {
             Map.entry("path id", "x"),
             Map.entry("path reaction", "x"),
             Map.entry("query cursor", "x"),
+            Map.entry("query file", "%00"),
             Map.entry("query not_before", "x"),
             Map.entry("query after", "x"),
             Map.entry("query users", "x"),
@@ -42,7 +43,8 @@ final class ParameterBoundaryCases {
             "query cell",
             "path cell",
             "path peer",
-            "path audit");
+            "path audit",
+            "path backup");
 
     private final Bounds bounds;
 

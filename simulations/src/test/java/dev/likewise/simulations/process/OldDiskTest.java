@@ -43,7 +43,6 @@ class OldDiskTest {
         for (NodeProcess node : all) {
             // Each shard has its own horizon, so there is only one.
             node.with(LenientSettings.forNode("--tap-age-limit=0ms", "--shards=1", "--chaos=true"))
-                    .with("--backup-dir=" + home.resolve("backups"))
                     .start(all);
         }
         all.forEach(NodeProcess::awaitReady);
@@ -63,7 +62,7 @@ class OldDiskTest {
         send("POST", us, "/v1/posts/stays/likes", "ann");
         send("PUT", us, BLOCK, "ann");
         awaitCount("p", USERS, eu);
-        likewise("backup", "monday", "--yes", "--admin", us.adminUrl());
+        likewise("backup", "monday", "--to", home.resolve("backups").toString(), "--yes", "--admin", us.adminUrl());
         ap.start(all);
         ap.awaitReady();
         tapAll("DELETE", us);

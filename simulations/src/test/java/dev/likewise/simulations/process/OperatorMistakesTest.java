@@ -309,12 +309,12 @@ class OperatorMistakesTest {
         NodeProcess node = new NodeProcess(dir, dir.resolve("data"), region, name, "127.0.0.1");
         started.add(node);
         // A previous incarnation is retired after the link timeout.
-        return node.with(LenientSettings.forNode(
-                "--tap-age-limit=0ms", "--shards=1", "--chaos=true", "--link-timeout=15s", "--backup-dir=" + home));
+        return node.with(
+                LenientSettings.forNode("--tap-age-limit=0ms", "--shards=1", "--chaos=true", "--link-timeout=15s"));
     }
 
     private void backUp(NodeProcess node, String name) throws IOException {
-        shell("likewise backup " + name + " --yes --admin " + node.adminUrl());
+        shell("likewise backup " + name + " --to " + home + " --yes --admin " + node.adminUrl());
     }
 
     private void retire(NodeProcess at, NodeProcess node) throws IOException {

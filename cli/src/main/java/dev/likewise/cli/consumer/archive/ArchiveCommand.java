@@ -66,10 +66,10 @@ public final class ArchiveCommand extends ConsumerCommand {
         }
         rejectUnless(to.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
         Archiver.Schedule schedule = new Archiver.Schedule(flushEvery, exportEvery, keep);
-        try (ArchiveStorage target = options.open(to, trust(), shell.environment())) {
+        try (ArchiveStorage target = options.open("archive", to, trust(), shell.environment())) {
             new Archiver(new Archive(target), schedule, follower, Clock.systemUTC(), shell.time(), meters).run();
         } catch (IOException e) {
-            throw ArchiveOptions.unusable(to, e);
+            throw ArchiveOptions.unusable("archive", to, e);
         } catch (Archive.DamagedArchiveException e) {
             throw new Failure(e.exitCode(), e.getMessage() + ": delete it to fall back to the previous commit", e);
         }

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The options for accessing an archive, shared by {@code archive} and {@code import}. */
+/** The options for accessing an archive or backups. */
 public final class ArchiveOptions {
     private static final Pattern BUCKET = Pattern.compile("s3://([^/]+)/*(.*?)/*");
 
@@ -48,14 +48,15 @@ public final class ArchiveOptions {
     /**
      * Opens a directory or a bucket without accessing it. The caller must close the target.
      *
+     * @param what {@code archive} or {@code backup location}, for error messages
      * @param environment selects a proxy
      * @throws Failure if the location or the options are unusable
      */
-    public ArchiveStorage open(String location, Trust trust, Map<String, String> environment) {
+    public ArchiveStorage open(String what, String location, Trust trust, Map<String, String> environment) {
         Matcher bucket = BUCKET.matcher(location);
         if (!bucket.matches()) {
             if (location.isEmpty() || location.contains("://") || location.regionMatches(true, 0, "s3:", 0, 3)) {
-                throw Failure.usage("archive: '" + location + "' (expected: a directory, or s3://BUCKET/PREFIX)");
+                throw Failure.usage(what + ": '" + location + "' (expected: a directory, or s3://BUCKET/PREFIX)");
             }
             return new Directory(Path.of(location));
         }
@@ -74,7 +75,7 @@ public final class ArchiveOptions {
                             trust.withPublicAuthorities(),
                             HttpProxy.forServer(server, environment)));
         } catch (IOException e) {
-            throw unusable(location, e);
+            throw unusable(what, location, e);
         }
     }
 
@@ -87,11 +88,11 @@ public final class ArchiveOptions {
     }
 
     /**
-     * Returns the failure for a command that cannot access its archive. A bucket's exceptions include their own remedy.
+     * Returns the failure for a command that cannot access a location. A bucket's exceptions include their own remedy.
      */
-    static Failure unusable(String location, IOException e) {
+    public static Failure unusable(String what, String location, IOException e) {
         return Failure.usage(
-                "cannot use the archive " + location
+                "cannot use the " + what + " " + location
                         + (location.startsWith("s3://")
                                 ? ": " + e.getMessage()
                                 : " (" + Failure.fileReason(e) + "): check its name and its permissions"),

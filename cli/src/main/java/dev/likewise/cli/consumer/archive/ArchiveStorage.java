@@ -1,11 +1,14 @@
 package dev.likewise.cli.consumer.archive;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * The storage for an archive's files, which are immutable. Names are relative and separated by slashes. All methods
+ * The storage for the files of an archive or of backups, which are immutable. Names are relative and separated by slashes. All methods
  * block. Several processes may use the same storage.
  */
 public interface ArchiveStorage extends AutoCloseable {
@@ -15,12 +18,24 @@ public interface ArchiveStorage extends AutoCloseable {
      *
      * @return false if the name is taken
      */
-    boolean create(String name, byte[] bytes) throws IOException;
+    default boolean create(String name, byte[] bytes) throws IOException {
+        return create(name, () -> new ByteArrayInputStream(bytes), bytes.length);
+    }
+
+    /**
+     * Like {@link #create(String, byte[])}, for a file that need not fit into memory.
+     *
+     * @param content is called again for each attempt
+     */
+    boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException;
+
+    /** Like {@link #read}, for a file that need not fit into memory. */
+    Optional<InputStream> open(String name) throws IOException;
 
     /** Empty if there is no such file. */
     Optional<byte[]> read(String name) throws IOException;
 
-    /** The names of all files below a folder, in any order. */
+    /** The names of all files below a folder, in any order. The empty name is that of the top level. */
     List<String> list(String folder) throws IOException;
 
     /** Returns the names of the top-level files and folders, in any order. May be truncated to any 1,000 of them. */

@@ -314,7 +314,7 @@ final class Archiver implements FeedConsumer {
             } catch (IOException e) {
                 failures.increment();
                 if (follower.isStopped()) {
-                    throw ArchiveOptions.unusable(archive.target().toString(), e);
+                    throw ArchiveOptions.unusable("archive", archive.target().toString(), e);
                 }
                 if (first) {
                     LOG.warn("Cannot use {}; trying again: {}", archive.target(), Failure.fileReason(e));

@@ -4,6 +4,7 @@ import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.common.ConnectionFailure;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
@@ -72,7 +73,7 @@ final class Bucket implements ArchiveStorage {
                         .proxyConfiguration(proxy.build()))
                 .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
                 .forcePathStyle(server.pathStyle())
-                // Many servers lack the newer checksums of S3. The archive has its own.
+                // Many servers lack the newer checksums of S3. Archives and backups have their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create());
@@ -82,11 +83,17 @@ final class Bucket implements ArchiveStorage {
     }
 
     @Override
-    public boolean create(String name, byte[] bytes) throws IOException {
+    public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
+        // A large file gets another second for each MiB.
+        Duration timeout = ATTEMPT_TIMEOUT.plusSeconds(bytes >> 20);
         return call(() -> {
             try {
                 client.putObject(
-                        put -> put.bucket(bucket).key(prefix + name).ifNoneMatch("*"), RequestBody.fromBytes(bytes));
+                        put -> put.bucket(bucket)
+                                .key(prefix + name)
+                                .ifNoneMatch("*")
+                                .overrideConfiguration(call -> call.apiCallAttemptTimeout(timeout)),
+                        RequestBody.fromContentProvider(content::get, bytes, "application/octet-stream"));
                 return true;
             } catch (S3Exception e) {
                 if (e.statusCode() == PRECONDITION_FAILED) {
@@ -111,14 +118,25 @@ final class Bucket implements ArchiveStorage {
     }
 
     @Override
+    public Optional<InputStream> open(String name) throws IOException {
+        return call(() -> {
+            try {
+                return Optional.of(client.getObject(get -> get.bucket(bucket).key(prefix + name)));
+            } catch (NoSuchKeyException missing) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    @Override
     public List<String> list(String folder) throws IOException {
-        return call(() ->
-                client
-                        .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folder + "/"))
-                        .contents()
-                        .stream()
-                        .map(object -> object.key().substring(prefix.length()))
-                        .toList());
+        return call(() -> client
+                .listObjectsV2Paginator(
+                        list -> list.bucket(bucket).prefix(folder.isEmpty() ? prefix : prefix + folder + "/"))
+                .contents()
+                .stream()
+                .map(object -> object.key().substring(prefix.length()))
+                .toList());
     }
 
     @Override
@@ -177,7 +195,7 @@ final class Bucket implements ArchiveStorage {
                 "check the AWS credentials";
             case "RequestTimeTooSkewed" -> "correct this machine's clock";
             case "AccessDenied" ->
-                "the credentials need s3:GetObject and s3:ListBucket, and for archiving s3:PutObject and"
+                "the credentials need s3:GetObject and s3:ListBucket, and for writing s3:PutObject and"
                         + " s3:DeleteObject";
             default -> e.statusCode() >= 500 ? "check the server's status" : "check the --s3 options and any proxy";
         };

@@ -2,7 +2,9 @@ package dev.likewise.cli.consumer.archive;
 
 import dev.likewise.common.PrivateFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,18 +28,24 @@ record Directory(Path root) implements ArchiveStorage {
     /** The name of a file while it is written: its final name, a random number, and a suffix. */
     private static final Pattern PARTIAL = Pattern.compile("(.+)\\.[0-9]+\\.partial");
 
+    private static final int PART_BYTES = 2 << 20;
+
     Directory {
         root = root.toAbsolutePath().normalize();
     }
 
     @Override
-    public boolean create(String name, byte[] bytes) throws IOException {
+    public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
         Path file = root.resolve(name);
         make(file.getParent());
         Path partial = Files.createTempFile(file.getParent(), file.getFileName() + ".", ".partial");
-        try {
-            Files.write(partial, bytes);
-            sync(partial);
+        try (InputStream in = content.get();
+                FileChannel out = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+            // Each part is synced, because a node on the same disk may have to wait for all unwritten data.
+            for (byte[] part = in.readNBytes(PART_BYTES); part.length > 0; part = in.readNBytes(PART_BYTES)) {
+                Channels.newOutputStream(out).write(part);
+                out.force(true);
+            }
             // A rename would replace the file of another archiver. A link cannot.
             Files.createLink(file, partial);
             return true;
@@ -72,10 +81,19 @@ record Directory(Path root) implements ArchiveStorage {
     }
 
     @Override
+    public Optional<InputStream> open(String name) throws IOException {
+        try {
+            return Optional.of(Files.newInputStream(root.resolve(name)));
+        } catch (NoSuchFileException missing) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
     public List<String> list(String folder) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path entry : entries(root.resolve(folder))) {
-            String name = folder + "/" + entry.getFileName();
+            String name = root.relativize(entry).toString();
             names.addAll(Files.isDirectory(entry) ? list(name) : List.of(name));
         }
         return names;

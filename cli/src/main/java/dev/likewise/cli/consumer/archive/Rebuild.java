@@ -33,7 +33,7 @@ public record Rebuild(MergedRegisters registers, Consumer<String> originCheck) {
         try (target) {
             return read(new Archive(target), until, summary, progress);
         } catch (IOException e) {
-            throw ArchiveOptions.unusable(target.toString(), e);
+            throw ArchiveOptions.unusable("archive", target.toString(), e);
         }
     }
 

@@ -30,6 +30,7 @@ import dev.likewise.testkit.Slow;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -100,7 +102,7 @@ class ColdStorageTest {
 
     private ArchiveStorage openPlace() {
         return CommandLine.populateCommand(new ArchiveOptions(), options.toArray(String[]::new))
-                .open(place, Trust.DEFAULT, Map.of());
+                .open("archive", place, Trust.DEFAULT, Map.of());
     }
 
     @AfterEach
@@ -373,11 +375,10 @@ class ColdStorageTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void emptyOrRestoredClusterCannotReplaceTheArchive(boolean isRestored) throws IOException {
-        NodeConfig config = Forum.config("old", "us", dir.resolve("us"))
-                .with("backup-dir", dir.resolve("backups").toString());
+        NodeConfig config = Forum.config("old", "us", dir.resolve("us"));
         Forum us = start(config);
         us.call("ann", "PUT /v1/me/likes/p0");
-        us.ok("backup", "monday", "--yes");
+        us.ok("backup", "monday", "--to", dir.resolve("backups").toString(), "--yes");
         us.call("bob", "PUT /v1/me/likes/p0");
         RunningArchiver running = closing(new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, us));
         awaitArchived(us);
@@ -522,9 +523,14 @@ class ColdStorageTest {
     void aServerThatReplacesFilesIsRejected() {
         ArchiveStorage careless = new ArchiveStorage() {
             @Override
-            public boolean create(String name, byte[] bytes) throws IOException {
-                target.create(name, bytes);
+            public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
+                target.create(name, content, bytes);
                 return true;
+            }
+
+            @Override
+            public Optional<InputStream> open(String name) throws IOException {
+                return target.open(name);
             }
 
             @Override

@@ -10,12 +10,14 @@ import dev.likewise.testkit.Waits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** An archiver on its own thread. A test can inject a fault before and after each of its writes. */
 final class RunningArchiver implements AutoCloseable {
@@ -90,11 +92,16 @@ final class RunningArchiver implements AutoCloseable {
 
     private record Faulty(ArchiveStorage real, Fault fault) implements ArchiveStorage {
         @Override
-        public boolean create(String name, byte[] bytes) throws IOException {
+        public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
             fault.at(name, false);
-            boolean created = real.create(name, bytes);
+            boolean created = real.create(name, content, bytes);
             fault.at(name, true);
             return created;
+        }
+
+        @Override
+        public Optional<InputStream> open(String name) throws IOException {
+            return real.open(name);
         }
 
         @Override

@@ -14,7 +14,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** MinIO in a process of its own, with the bucket {@code cold}. Meanwhile the AWS SDK of this JVM has its credentials. */
-final class S3Server implements AutoCloseable {
+public final class S3Server implements AutoCloseable {
     private static final String USER = "tester";
     private static final String SECRET = "only-for-tests";
     static final Map<String, String> CREDENTIALS = Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
@@ -23,7 +23,7 @@ final class S3Server implements AutoCloseable {
     private final URI endpoint;
 
     /** Skips the test if {@code minio} is not installed. */
-    S3Server(Path dir) throws IOException {
+    public S3Server(Path dir) throws IOException {
         Path minio = Prerequisites.program("minio", "minio-server from conda-forge");
         endpoint = URI.create("http://127.0.0.1:" + FreePorts.next());
         Files.createDirectories(dir);
@@ -46,11 +46,7 @@ final class S3Server implements AutoCloseable {
         process = builder.start();
         System.setProperty("aws.accessKeyId", USER);
         System.setProperty("aws.secretAccessKey", SECRET);
-        try (S3Client client = S3Client.builder()
-                .endpointOverride(endpoint)
-                .region(Region.US_EAST_1)
-                .forcePathStyle(true)
-                .build()) {
+        try (S3Client client = client()) {
             await().ignoreExceptions().untilAsserted(client::listBuckets);
             client.createBucket(bucket -> bucket.bucket("cold"));
         } catch (RuntimeException e) {
@@ -59,8 +55,21 @@ final class S3Server implements AutoCloseable {
         }
     }
 
+    /** Returns a new client, which the caller must close. */
+    public S3Client client() {
+        return S3Client.builder()
+                .endpointOverride(endpoint)
+                .region(Region.US_EAST_1)
+                .forcePathStyle(true)
+                .build();
+    }
+
+    public URI endpoint() {
+        return endpoint;
+    }
+
     /** The options with which a command reaches this server. */
-    List<String> options() {
+    public List<String> options() {
         return List.of("--s3-endpoint", endpoint.toString(), "--s3-region", "us-east-1", "--s3-path-style");
     }
 

@@ -16,6 +16,7 @@ public enum Media {
     EVENTS("text/event-stream"),
     /** JSON Schema. */
     SCHEMA("application/schema+json"),
+    BYTES("application/octet-stream"),
     YAML("application/yaml"),
     JAVASCRIPT("text/javascript"),
     HTML("text/html"),

@@ -77,7 +77,7 @@ public final class Problems {
             case RETIRE_ELSEWHERE -> type(code, 409, "The request must be sent to another node");
             case SPLIT_REJECTED -> type(code, 409, "The request conflicts with the state of the cell");
             case BACKUP_RUNNING -> type(code, 409, "Another backup is in progress");
-            case BACKUP_REJECTED -> type(code, 409, "The backup destination cannot be used");
+            case BACKUP_REJECTED -> type(code, 409, "This node cannot take part in the backup");
             case WRONG_CLUSTER -> type(code, 409, "The cursor belongs to another cluster");
             case EVENTS_GONE -> type(code, 410, "The requested events are no longer retained");
             case CONTENT_TOO_LARGE -> type(code, 413, "The body is too large");

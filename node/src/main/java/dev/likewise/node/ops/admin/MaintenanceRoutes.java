@@ -5,15 +5,16 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.host.Feature;
+import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.JsonBody;
+import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -21,23 +22,30 @@ import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The routes for maintenance tasks. Retirement and backup respond when they have finished, whereas an audit continues
+ * The routes for maintenance tasks. A retirement responds when it has finished, whereas an audit continues
  * in the background.
  */
 public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits)
         implements Feature {
+    private static final HeaderBlock FILE_HEADERS =
+            HeaderBlock.of("Content-Type", Media.BYTES.type(), "Cache-Control", "no-store");
+    private static final int FAILURE_LENGTH_MAX = 1_000;
+
     private record RetireBody(String replica) {}
 
     private record JoinBody(String clusterId, boolean force, boolean dryRun) {}
 
     private record AcceptLossBody(boolean force, boolean dryRun) {}
 
-    private record BackupBody(String name) {}
+    private record FinishBody(String clusterId, Instant at, Optional<String> failure) {}
 
     @Override
     public List<RouteSpec> adminRoutes() {
@@ -48,7 +56,11 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
                         .allow(Role.ADMIN),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", this::acceptLoss)
                         .allow(Role.ADMIN),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::backUp)
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::beginBackup)
+                        .allow(Role.ADMIN),
+                RouteSpec.get("/v1/admin/backups/{backup}/content", Media.BYTES, this::readBackup)
+                        .allow(Role.ADMIN),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/backups/{backup}/outcome", this::finishBackup)
                         .allow(Role.ADMIN),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", this::startAudit)
                         .allow(Role.ADMIN),
@@ -120,12 +132,38 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
         return new ServiceException(ErrorCode.RETIRE_ELSEWHERE, reason);
     }
 
-    /** {@code POST /v1/admin/backup}: copies the store into a new directory below {@code backup-dir}. */
-    private void backUp(Request request, Responder responder) {
-        BackupBody body = request.audit(JsonBody.read(request.body(), BackupBody.class));
+    private void beginBackup(Request request, Responder responder) {
+        JsonBody.read(request.body(), JsonBody.NoFields.class);
+        respondToBackup(responder, backups.begin().thenApply(Response::json));
+    }
+
+    private void readBackup(Request request, Responder responder) {
+        String file = request.query().id("file");
+        String offset = Objects.requireNonNullElse(request.query().text("offset"), "0");
+        if (!offset.matches("[0-9]{1,15}")) {
+            throw ServiceException.field("offset", "offset: not a number of bytes (expected: 0 to 999999999999999)");
+        }
+        respondToBackup(
+                responder,
+                backups.read(request.pathText("backup"), file, Long.parseLong(offset))
+                        .thenApply(part -> Response.of(HttpResponseStatus.OK, FILE_HEADERS, part)));
+    }
+
+    private void finishBackup(Request request, Responder responder) {
+        FinishBody body = request.audit(JsonBody.read(request.body(), FinishBody.class));
+        // The reason goes into the log and into health reports.
+        Optional<String> failure = body.failure()
+                .map(text -> text.substring(0, Math.min(text.length(), FAILURE_LENGTH_MAX))
+                        .replaceAll("[\\p{C}\\p{Z}]", " "));
+        respondToBackup(
+                responder,
+                backups.finish(request.pathText("backup"), clusterId(body.clusterId()), body.at(), failure)
+                        .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT, HeaderBlock.EMPTY)));
+    }
+
+    private static void respondToBackup(Responder responder, CompletionStage<Response> response) {
         responder.respondLater(
-                backups.backUp(new BackupName(body.name())).thenApply(Response::json),
-                failure -> new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()));
+                response, failure -> new ServiceException(ErrorCode.BACKUP_FAILED, failure.getMessage()));
     }
 
     /** Returns the path of an audit's report. */

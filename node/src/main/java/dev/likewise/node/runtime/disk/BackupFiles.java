@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.disk;
 
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
+import dev.likewise.node.api.Backups.BackupFile;
 import dev.likewise.node.runtime.disk.StoreBackups.BackupManifest;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreRejectedException;
@@ -108,15 +109,40 @@ public final class BackupFiles {
         }
     }
 
-    /** Writes the list and then the manifest, and describes them if they cannot be read back. */
-    List<String> complete(BackupManifest manifest) throws IOException {
-        PrivateFiles.replace(
-                dir.resolve(SUMS),
-                CheckedText.encode(sums.entrySet().stream()
+    /**
+     * Makes a backup of the checkpoint in this directory, by adding the list and the manifest.
+     *
+     * @return its files, the list first and the manifest last
+     * @throws IOException also if the checkpoint is damaged
+     */
+    List<BackupFile> seal(BackupManifest manifest) throws IOException {
+        for (String entry : Trees.unknownEntries(dir.resolve(DB), Set.of())) {
+            sums.put(DB + "/" + entry, digest(dir.resolve(DB).resolve(entry), Optional.empty()));
+        }
+        // Verified after the sums, so that they cannot be those of damaged files.
+        List<String> damage = damage();
+        if (!damage.isEmpty()) {
+            throw new IOException("the store is damaged: " + String.join("; ", damage)
+                    + ". The node now verifies its files: see 'likewise status', and back up another node");
+        }
+        List<BackupFile> files = new ArrayList<>();
+        files.add(write(
+                SUMS,
+                sums.entrySet().stream()
                         .map(sum -> sum.getValue() + SEPARATOR + sum.getKey())
                         .toList()));
-        PrivateFiles.replace(dir.resolve(BackupManifest.FILE), CheckedText.encode(manifest.lines()));
-        return expect(dir);
+        for (Map.Entry<String, String> sum : sums.entrySet()) {
+            files.add(new BackupFile(sum.getKey(), Files.size(dir.resolve(sum.getKey())), sum.getValue()));
+        }
+        files.add(write(BackupManifest.FILE, manifest.lines()));
+        return files;
+    }
+
+    private BackupFile write(String name, List<String> lines) throws IOException {
+        byte[] content = CheckedText.encode(lines);
+        PrivateFiles.replace(dir.resolve(name), content);
+        return new BackupFile(
+                name, content.length, HexFormat.of().formatHex(Chain.sha256().digest(content)));
     }
 
     /** Expects the files that a backup lists, and describes the damage to its list and its manifest. */

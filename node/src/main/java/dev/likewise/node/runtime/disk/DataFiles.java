@@ -38,10 +38,10 @@ import java.util.stream.Stream;
  *   <li>{@code quarantined/INCARNATION}: a quarantined store, with the reason and the recovery report; a second store
  *       of the same replica is {@code INCARNATION-2}
  *   <li>{@code backup.new}: a checkpoint of the store while a backup is in progress
- *   <li>{@code backed-up}: the time of the latest backup
+ *   <li>{@code backed-up}: the time of the latest backup, or since which the first is expected
  *   <li>{@code scrubbed}: which erased IDs have been removed from the store's files
  *   <li>{@code backup-failed}, {@code scrub-failed}: see {@link LastFailure}
- *   <li>{@code restoring}: a restore is in progress, see {@link Restore}
+ *   <li>{@code restoring}, {@code restoring.download}: a restore is in progress, see {@link Restore}
  * </ul>
  */
 public final class DataFiles {
@@ -53,6 +53,7 @@ public final class DataFiles {
     static final String PREVIOUS_INCARNATIONS = "previous-incarnations";
     private static final String BACKED_UP = "backed-up";
     private static final String RESTORING = "restoring";
+    static final String DOWNLOAD = "restoring.download";
     private static final String SPARE = ".copy";
 
     private final Path dir;
@@ -126,8 +127,12 @@ public final class DataFiles {
         return dir.resolve(RESTORING);
     }
 
+    Path download() {
+        return dir.resolve(DOWNLOAD);
+    }
+
     boolean isRestoring() {
-        return Files.exists(restoring());
+        return Files.exists(restoring()) || Files.exists(download());
     }
 
     boolean isJoining() {

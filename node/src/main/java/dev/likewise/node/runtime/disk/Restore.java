@@ -38,7 +38,13 @@ public final class Restore {
     private static final String LOST_AND_FOUND = "lost+found";
     /** Left by an unfinished restore, or created by the file system. */
     private static final Set<String> RESTORE_LEFTOVERS = DataFiles.withCopies(
-            "restoring", DB, Rebootstrap.FILE, DataFiles.PREVIOUS_INCARNATIONS, DataFiles.VISITOR_KEY, LOST_AND_FOUND);
+            "restoring",
+            DataFiles.DOWNLOAD,
+            DB,
+            Rebootstrap.FILE,
+            DataFiles.PREVIOUS_INCARNATIONS,
+            DataFiles.VISITOR_KEY,
+            LOST_AND_FOUND);
 
     /**
      * The source of a restore.
@@ -88,7 +94,19 @@ public final class Restore {
         this.data = new DataFiles(data);
         this.join = join;
         this.source = source(backup);
-        requireUnused();
+        requireUnused(this.data);
+    }
+
+    /**
+     * Returns where to download a backup for this data directory, which is usually the only disk with enough space. No
+     * node starts there while the download exists.
+     *
+     * @throws DiskException if the data directory is in use
+     */
+    public static Path downloadDirectory(Path data) {
+        DataFiles files = new DataFiles(data);
+        requireUnused(files);
+        return files.download();
     }
 
     /** Returns what {@link #run} would restore. */
@@ -172,7 +190,7 @@ public final class Restore {
         });
     }
 
-    private void requireUnused() {
+    private static void requireUnused(DataFiles data) {
         Path dir = data.dir();
         if (!Files.exists(dir)) {
             return;
@@ -189,11 +207,11 @@ public final class Restore {
                                         + "': specify an empty directory");
             }
         } catch (IOException e) {
-            throw failed(e);
+            throw failed(data, e);
         }
     }
 
-    private DiskException failed(IOException e) {
+    private static DiskException failed(DataFiles data, IOException e) {
         return DiskException.failed(
                 "'" + data.dir() + "' cannot be written (" + Trees.reason(e) + "): check the disk, then restore again",
                 e);
@@ -213,13 +231,14 @@ public final class Restore {
                 channel.force(true);
                 data.sync();
                 Restored restored = restore(lock);
+                Trees.remove(data.download());
                 data.delete(data.restoring().getFileName().toString());
                 return restored;
             }
         } catch (IOException e) {
-            throw failed(e);
+            throw failed(data, e);
         } catch (UncheckedIOException e) {
-            throw failed(e.getCause());
+            throw failed(data, e.getCause());
         }
     }
 
@@ -297,7 +316,7 @@ public final class Restore {
             throw DiskException.rejected("the backup cannot be read: " + e.getMessage());
         } catch (StoreException e) {
             if (e.isDiskFull()) {
-                throw failed(new IOException("no space left on device", e));
+                throw failed(data, new IOException("no space left on device", e));
             }
             throw DiskException.failed("the backup cannot be read: " + e.getMessage(), e);
         }

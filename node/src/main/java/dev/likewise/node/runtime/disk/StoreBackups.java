@@ -5,7 +5,6 @@ import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Backups;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.runtime.store.RocksNodeStore;
@@ -15,80 +14,98 @@ import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
-import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates online backups of a store and the generated visitor key, one at a time. Thread-safe.
+ * Offers online backups of a store and the generated visitor key, and reports how old the newest one is. Thread-safe.
  *
- * <p>The store first writes a checkpoint inside the data directory, which consists mostly of hard links. The checkpoint
- * is then copied, even within one file system, because a bad block in a shared file would destroy the store and all its
- * backups. Once the copy is verified, the {@link BackupManifest} marks the backup as complete.
+ * <p>A backup is a checkpoint inside the data directory, which consists mostly of hard links. It is verified before a
+ * client may read it, so that a damaged store cannot replace good backups, and counts only once the client reports that
+ * it has a copy.
  */
 public final class StoreBackups implements Backups, Monitored, AutoCloseable {
+    /** After this time without a read, the next backup takes the place of one whose client may have been killed. */
+    static final Duration IDLE_BEFORE_TAKEOVER = Duration.ofSeconds(30);
+    /** After this time without a read, a backup is released, because it keeps compacted files on the disk. */
+    static final Duration IDLE_MAX = Duration.ofMinutes(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final int RETRY_SECONDS = 30;
-    private static final String DB = BackupFiles.DB;
+    private static final int PART_BYTES = 4 << 20;
     /** Room for the log and a flush. A compaction also needs as much as the store occupies. */
     private static final long HEADROOM_BYTES = 128L << 20;
 
     private final DataFiles files;
-    private final Optional<Path> backupDir;
+    private final long ageLimitMillis;
     private final Supplier<NodeStore> store;
     private final BooleanSupplier joining;
     private final Clock clock;
+    private final LongSupplier ticks;
     private final Worker worker;
     private final LastFailure failure;
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final Runnable watchClient;
+    private final AtomicBoolean preparing = new AtomicBoolean();
     private volatile boolean stopping;
+    /** The time of the newest backup, or before the first, the time since which one is expected. */
     private volatile Optional<Instant> newest;
 
+    // Only the worker uses these.
+    private Optional<Backup> offered = Optional.empty();
+    private long lastReadTicks;
+    private long freeBytesMin;
+
     /**
-     * @param backupDir the parent directory of all backups; empty if none is configured
+     * @param ageLimitMillis the age from which a backup counts as missed; 0 if none are expected
      * @param store supplies the current store
      * @param joining whether the node's initial sync is still in progress
      * @param clock timestamps the backups
      */
     public StoreBackups(
             DataFiles files,
-            Optional<Path> backupDir,
+            long ageLimitMillis,
             Supplier<NodeStore> store,
             BooleanSupplier joining,
             Clock clock,
+            LongSupplier ticks,
             Supervisor supervisor) {
         this.worker = supervisor.worker("backup");
         this.files = files;
-        this.backupDir = backupDir;
+        this.ageLimitMillis = ageLimitMillis;
         this.store = store;
         this.joining = joining;
         this.clock = clock;
+        this.ticks = ticks;
         this.newest = files.backedUp();
         this.failure = new LastFailure(files, "backup");
+        this.watchClient = worker.repeatOnDemand(Duration.ofSeconds(1), () -> isOfferedUnlessIdle(IDLE_MAX));
+        if (ageLimitMillis > 0 && newest.isEmpty()) {
+            countAgeFrom(clock.instant().truncatedTo(ChronoUnit.MILLIS));
+        }
     }
 
     @Override
@@ -96,24 +113,24 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         out.gauge("likewise_backup_failed", "1 if the last backup failed, was rejected or was interrupted, else 0.")
                 .is(failure().isPresent() ? 1 : 0);
         newest.ifPresent(at -> out.gauge(
-                        "likewise_backup_age_seconds", "Age of this node's newest backup; absent before the first.")
+                        "likewise_backup_age_seconds",
+                        "Age of the newest backup that has reached its destination. Before the first, the time since"
+                                + " backup-age-limit was set.")
                 .is(out.secondsSince(at)));
+        if (ageLimitMillis > 0) {
+            out.gauge("likewise_backup_age_limit_seconds", "The setting backup-age-limit; absent if it is 0ms.")
+                    .is(ageLimitMillis / 1_000.0);
+        }
     }
 
     @Override
     public void checkHealth(HealthCheck check) {
-        Step backUp = check.machine().likewise("create a backup:", "backup \"$(date -u +%Y%m%dT%H%M%SZ)\" --yes");
-        Optional<Step> inspect = backupDir.map(dir -> check.machine()
-                .shell("check the directory:", "ls -ld " + Formats.path(dir) + "; df -h " + Formats.path(dir)));
-        failure()
-                .ifPresent(why -> check.raise(
-                        Alert.BACKUP_FAILED,
-                        why,
-                        Stream.concat(inspect.stream(), Stream.of(backUp)).toList(),
-                        check.node()));
+        List<Step> backUp = List.of(check.machine()
+                .likewise("run your backup job, or back up to a directory:", "backup --to backups --yes"));
+        failure().ifPresent(why -> check.raise(Alert.BACKUP_FAILED, why, backUp, check.node()));
         double age = check.metrics().value("likewise_backup_age_seconds").orElse(0);
-        if (age > Threshold.BACKUP_AGE_SECONDS.value()) {
-            check.raise(Alert.BACKUP_OLD, "", List.of(backUp), check.node(), Formats.duration(age));
+        if (age > check.metrics().value("likewise_backup_age_limit_seconds").orElse(Double.MAX_VALUE)) {
+            check.raise(Alert.BACKUP_OLD, "", backUp, check.node(), Formats.duration(age));
         }
     }
 
@@ -123,44 +140,122 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Backup> backUp(BackupName name) {
-        if (!running.compareAndSet(false, true)) {
-            return CompletableFuture.failedFuture(new ServiceException(
-                    ErrorCode.BACKUP_RUNNING, "another backup is in progress: wait for it to finish"));
+    public CompletableFuture<Backup> begin() {
+        if (!preparing.compareAndSet(false, true)) {
+            return CompletableFuture.failedFuture(running());
         }
-        CompletableFuture<Backup> response = new CompletableFuture<>();
-        worker.<Backup>submit(Duration.ZERO, result -> run(name, result)).whenComplete((made, thrown) -> {
-            if (thrown != null) {
-                LOG.warn("backup {} failed: {}", name, thrown.getMessage());
-                failure.fail(String.valueOf(thrown.getMessage()));
-            }
-            // Reset before responding, because the caller may immediately start the next backup.
-            running.set(false);
-            if (thrown == null) {
-                response.complete(made);
-            } else {
-                response.completeExceptionally(
-                        thrown instanceof ServiceException ? thrown : failed(thrown.getMessage()));
-            }
-        });
-        return response;
+        return onWorker(() -> {
+                    if (isOfferedUnlessIdle(IDLE_BEFORE_TAKEOVER)) {
+                        throw running();
+                    }
+                    failure.begin();
+                    Backup backup = orFail(this::prepare);
+                    offered = Optional.of(backup);
+                    lastReadTicks = ticks.getAsLong();
+                    watchClient.run();
+                    return backup;
+                })
+                .whenComplete((backup, thrown) -> preparing.set(false));
     }
 
-    private void run(BackupName name, CompletableFuture<Backup> result) {
-        failure.begin();
+    private static ServiceException running() {
+        return new ServiceException(
+                ErrorCode.BACKUP_RUNNING,
+                "another backup is in progress: wait for it to finish, or for " + IDLE_BEFORE_TAKEOVER.toSeconds()
+                        + " s if it was interrupted");
+    }
+
+    private Backup prepare() throws IOException {
+        if (joining.getAsBoolean()) {
+            throw new ServiceException(
+                    ErrorCode.BACKUP_REJECTED,
+                    "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
+        }
+        Instant at = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        if (!(store.get() instanceof RocksNodeStore source)) {
+            throw new IllegalStateException("this kind of store cannot be copied");
+        }
+        files.removeUnfinishedBackup();
+        Path dir = PrivateFiles.createDirectories(files.unfinishedBackup());
         try {
-            Backup made = make(name);
-            recordSuccess(made.at());
-            LOG.info("backup of {} as of {} in {}: {} bytes", made.replica(), made.at(), made.path(), made.bytes());
-            result.complete(made);
-        } catch (ServiceException e) {
-            result.completeExceptionally(e);
+            source.checkpoint(dir.resolve(BackupFiles.DB));
+            // A node that is already short of space can still be backed up to another disk.
+            freeBytesMin = Math.min(
+                    Trees.bytes(dir) + HEADROOM_BYTES, files.dir().toFile().getUsableSpace() / 2);
+            BackupFiles backup = new BackupFiles(dir, new Pace());
+            backup.copyVisitorKey(files.dir());
+            BackupManifest manifest = new BackupManifest(
+                    source.identity().cluster(),
+                    source.members().cluster(),
+                    source.identity().replica(),
+                    at);
+            return new Backup(
+                    UUID.randomUUID().toString(), manifest.clusterId(), manifest.replica(), at, backup.seal(manifest));
+        } catch (IOException | StoreException e) {
+            source.suspect();
+            throw e;
         }
     }
 
-    private void recordSuccess(Instant at) {
+    @Override
+    public CompletableFuture<byte[]> read(String id, String file, long offset) {
+        return onWorker(() -> {
+            BackupFile listed = offered.filter(backup -> backup.id().equals(id)).stream()
+                    .flatMap(backup -> backup.files().stream())
+                    .filter(one -> one.name().equals(file))
+                    .findFirst()
+                    .orElseThrow(() -> new ServiceException(
+                            ErrorCode.NOT_FOUND,
+                            "this node offers no such backup or file: start again, with the address of one node and not"
+                                    + " that of a load balancer"));
+            lastReadTicks = ticks.getAsLong();
+            return orFail(() -> {
+                requireAbleToContinue();
+                byte[] part = new byte[(int) Math.max(0, Math.min(PART_BYTES, listed.bytes() - offset))];
+                try (RandomAccessFile in = new RandomAccessFile(
+                        files.unfinishedBackup().resolve(file).toFile(), "r")) {
+                    in.seek(Math.min(offset, listed.bytes()));
+                    in.readFully(part);
+                }
+                return part;
+            });
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> finish(String id, ClusterId cluster, Instant at, Optional<String> reason) {
+        return onWorker(() -> {
+            if (offered.filter(backup -> backup.id().equals(id)).isPresent()) {
+                release();
+            }
+            if (!cluster.equals(store.get().members().cluster())) {
+                throw new ServiceException(
+                        ErrorCode.BACKUP_REJECTED,
+                        "the backup is of another cluster or cell: back up each one with a command of its own");
+            }
+            record(at, reason);
+            return null;
+        });
+    }
+
+    private void record(Instant at, Optional<String> reason) {
+        Instant now = clock.instant();
+        boolean superseded =
+                newest.filter(time -> time.isAfter(at) && !time.isAfter(now)).isPresent();
+        if (reason.isEmpty()) {
+            LOG.info("the backup as of {} has reached its destination", at);
+            failure.succeed();
+            if (!superseded) {
+                // The clock of another node may be ahead.
+                countAgeFrom(at.isAfter(now) ? now : at);
+            }
+        } else if (!superseded) {
+            fail(reason.get());
+        }
+    }
+
+    private void countAgeFrom(Instant at) {
         newest = Optional.of(at);
-        failure.succeed();
         try {
             files.markBackedUp(at);
         } catch (UncheckedIOException e) {
@@ -168,188 +263,85 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         }
     }
 
-    private Backup make(BackupName name) {
-        Path dir = directory(name);
-        requirePossible(dir);
-        boolean wasThere = Files.exists(dir);
-        Path above = existing(dir);
+    private void fail(String reason) {
+        LOG.warn("backup failed: {}", reason);
+        failure.fail(reason);
+    }
+
+    /** Gives up a backup that has not been read for this long, and returns whether one is still offered. */
+    private boolean isOfferedUnlessIdle(Duration idle) {
+        if (offered.isPresent() && ticks.getAsLong() - lastReadTicks >= idle.toMillis()) {
+            Instant at = offered.get().at();
+            release();
+            record(at, Optional.of("the backup command was interrupted, or has lost its connection"));
+        }
+        return offered.isPresent();
+    }
+
+    private void release() {
+        offered = Optional.empty();
         try {
-            prepare(dir);
-        } catch (IOException e) {
-            throw rejected("'" + dir + "' cannot be written (" + Trees.reason(e) + ")");
-        }
-        boolean made = false;
-        try {
-            Backup backup = write(name, dir);
-            syncAbove(dir, above);
-            made = true;
-            return backup;
-        } catch (IOException e) {
-            throw failed(dir, Trees.reason(e));
-        } catch (UncheckedIOException e) {
-            throw failed(dir, Trees.reason(e.getCause()));
-        } catch (StoreException | IllegalStateException e) {
-            // A closed store and a canceled copy throw IllegalStateException.
-            throw failed(dir, e.getMessage());
-        } finally {
-            cleanUp(dir, wasThere, made);
-        }
-    }
-
-    private static ServiceException failed(Path dir, String reason) {
-        return failed("the backup in '" + dir + "' failed (" + reason + ")");
-    }
-
-    private static ServiceException failed(String message) {
-        return new ServiceException(ErrorCode.BACKUP_FAILED, message).retryAfter(RETRY_SECONDS);
-    }
-
-    private Path directory(BackupName name) {
-        return backupDir
-                .orElseThrow(() -> rejected("this node has no directory for backups: start it with backup-dir"))
-                .toAbsolutePath()
-                .normalize()
-                .resolve(name.text());
-    }
-
-    private void requirePossible(Path dir) {
-        if (joining.getAsBoolean()) {
-            throw rejected(
-                    "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
-        }
-        if (Files.exists(dir) && !Files.isDirectory(dir)) {
-            throw rejected("'" + dir + "' is not a directory");
-        }
-    }
-
-    private static ServiceException rejected(String reason) {
-        return new ServiceException(ErrorCode.BACKUP_REJECTED, reason);
-    }
-
-    /** Creates the directory, or checks that it is empty and writable. */
-    private void prepare(Path dir) throws IOException {
-        PrivateFiles.createDirectories(dir);
-        List<String> others = Trees.unknownEntries(dir, Set.of("lost+found"));
-        if (!others.isEmpty()) {
-            throw rejected("'" + dir + "' is not empty, it holds '" + others.get(0) + "': choose another name");
-        }
-        PrivateFiles.restrict(dir);
-        // From here on, no node starts in this directory.
-        PrivateFiles.open(dir.resolve(BackupFiles.SUMS), StandardOpenOption.CREATE_NEW)
-                .close();
-    }
-
-    private Backup write(BackupName name, Path dir) throws IOException {
-        check();
-        Instant at = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-        if (!(store.get() instanceof RocksNodeStore source)) {
-            throw new IllegalStateException("this kind of store cannot be copied");
-        }
-        files.removeUnfinishedBackup();
-        Path checkpointDir = files.unfinishedBackup();
-        PrivateFiles.createDirectories(checkpointDir);
-        try {
-            source.checkpoint(checkpointDir.resolve(DB));
-            long bytes = Trees.bytes(checkpointDir);
-            BackupFiles copy = new BackupFiles(dir, new Pace(requireSpace(dir, bytes)));
-            copy.copyStore(checkpointDir);
             files.removeUnfinishedBackup();
-            copy.copyVisitorKey(files.dir());
-            requireNone(copy.damage());
-            ReplicaId replica = source.identity().replica();
-            requireNone(copy.complete(new BackupManifest(
-                    source.identity().cluster(), source.members().cluster(), replica, at)));
-            return new Backup(replica, at, bytes, name.text(), dir);
-        } catch (IOException | StoreException e) {
-            // Either disk may be at fault.
-            source.suspect();
-            throw e;
+        } catch (UncheckedIOException e) {
+            LOG.warn("cannot remove {}: {}", files.unfinishedBackup(), Trees.reason(e.getCause()));
         }
     }
 
-    private static void requireNone(List<String> damage) throws IOException {
-        if (!damage.isEmpty()) {
-            throw new IOException(
-                    "the copy is damaged: " + String.join("; ", damage) + ". The node now verifies its own files:"
-                            + " if 'likewise status' reports no damage, check the backup's disk and try again");
-        }
+    private <T> CompletableFuture<T> onWorker(Callable<T> call) {
+        return worker.submit(Duration.ZERO, result -> {
+            try {
+                result.complete(call.call());
+            } catch (ServiceException e) {
+                result.completeExceptionally(e);
+            }
+        });
     }
 
-    /** Returns the free space of the node's disk at which the backup must give up. */
-    private long requireSpace(Path dir, long bytes) throws IOException {
-        long free = files.dir().toFile().getUsableSpace();
-        long reserve = bytes + HEADROOM_BYTES;
-        // Two mounts of one file system are different FileStores.
-        if (free < bytes + reserve
-                && Files.getAttribute(dir, "unix:dev").equals(Files.getAttribute(files.dir(), "unix:dev"))) {
-            throw rejected("'" + dir + "' is on the store's disk, which has " + (free >> 20)
-                    + " MiB free, but the copy and the node need " + (((bytes + reserve) >> 20) + 1)
-                    + " MiB: delete old backups, or put backup-dir on another disk");
+    /** Runs a step of the backup, which has failed if the step does. */
+    private <T> T orFail(Callable<T> step) throws Exception {
+        ServiceException failed;
+        try {
+            return step.call();
+        } catch (ServiceException e) {
+            failed = e;
+        } catch (IOException e) {
+            failed = failed(Trees.reason(e));
+        } catch (UncheckedIOException e) {
+            failed = failed(Trees.reason(e.getCause()));
+        } catch (StoreException | IllegalStateException e) {
+            // A closed store and a canceled backup throw IllegalStateException.
+            failed = failed(e.getMessage());
         }
-        // A node that is already short of space can still be backed up to another disk.
-        return Math.min(reserve, free / 2);
+        release();
+        fail(failed.getMessage());
+        throw failed;
+    }
+
+    private static ServiceException failed(String reason) {
+        return new ServiceException(ErrorCode.BACKUP_FAILED, "the backup failed (" + reason + ")")
+                .retryAfter(RETRY_SECONDS);
+    }
+
+    private void requireAbleToContinue() {
+        if (stopping) {
+            throw new IllegalStateException("the node is shutting down");
+        }
+        // The checkpoint keeps compacted files, and the copy may be going to the same disk.
+        if (files.dir().toFile().getUsableSpace() < freeBytesMin) {
+            throw new IllegalStateException(
+                    "the node's own disk is filling up: free some space there, or back up to another disk");
+        }
     }
 
     /** Rests as long as each chunk took, so that a backup uses a disk and a core for at most half of the time. */
     private final class Pace implements Runnable {
-        private final long freeBytesMin;
         private long resumedNanos = System.nanoTime();
-
-        Pace(long freeBytesMin) {
-            this.freeBytesMin = freeBytesMin;
-        }
 
         @Override
         public void run() {
-            check();
-            // The checkpoint keeps compacted files on the node's disk, wherever the copy goes.
-            if (files.dir().toFile().getUsableSpace() < freeBytesMin) {
-                throw new IllegalStateException("the node's own disk is filling up: free some space there");
-            }
+            requireAbleToContinue();
             LockSupport.parkNanos(Math.min(System.nanoTime() - resumedNanos, TimeUnit.SECONDS.toNanos(1)));
             resumedNanos = System.nanoTime();
-        }
-    }
-
-    /** The nearest parent directory that exists. */
-    private static Path existing(Path dir) {
-        Path above = dir.getParent();
-        while (above != null && !Files.isDirectory(above)) {
-            above = above.getParent();
-        }
-        return above;
-    }
-
-    /** Syncs the entries of the newly created directories, up to the one that already existed. */
-    private static void syncAbove(Path dir, Path last) {
-        for (Path above = dir.getParent(); above != null && above.startsWith(last); above = above.getParent()) {
-            if (Files.isReadable(above)) {
-                new DataFiles(above).sync();
-            }
-        }
-    }
-
-    private void check() {
-        if (stopping) {
-            throw new IllegalStateException("the node is shutting down");
-        }
-    }
-
-    /** Removes what a failed backup left. */
-    private void cleanUp(Path dir, boolean wasThere, boolean made) {
-        try {
-            files.removeUnfinishedBackup();
-            if (!made) {
-                for (String entry : List.of(BackupManifest.FILE, DB, DataFiles.VISITOR_KEY, BackupFiles.SUMS)) {
-                    Trees.remove(dir.resolve(entry));
-                    Trees.remove(dir.resolve(entry + ".new"));
-                }
-                if (!wasThere) {
-                    Files.deleteIfExists(dir);
-                }
-            }
-        } catch (IOException | UncheckedIOException e) {
-            LOG.warn("not all of an unfinished backup could be removed from {}: {}", dir, e.toString());
         }
     }
 
@@ -357,7 +349,9 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        worker.shutdownAndAwait(STOP_TIMEOUT);
+        if (worker.shutdownAndAwait(STOP_TIMEOUT) && offered.isPresent()) {
+            release();
+        }
     }
 
     /**

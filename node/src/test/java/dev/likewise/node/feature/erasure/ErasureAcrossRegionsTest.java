@@ -20,7 +20,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.feature.erasure.Erasures.ErasureFindings;
 import dev.likewise.node.feature.erasure.Erasures.ErasureState;
@@ -494,12 +493,10 @@ class ErasureAcrossRegionsTest {
                 .erasures();
     }
 
-    private Path backUp(Node node, String name) throws Exception {
-        return node.backups()
-                .backUp(new BackupName(name + "-" + node.view().self().region()))
-                .toCompletableFuture()
-                .get()
-                .path();
+    private Path backUp(Node node, String name) {
+        Path backup = dir.resolve(name + "-" + node.view().self().region());
+        TestCluster.backUp(node, backup);
+        return backup;
     }
 
     /** Sends a tap with an idempotency key, or changes settings. */

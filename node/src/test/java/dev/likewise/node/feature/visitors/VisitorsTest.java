@@ -17,7 +17,6 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.config.NodeConfig;
@@ -455,11 +454,8 @@ class VisitorsTest {
             Node node = blog.start(config);
             String token = visitor(node);
             tap(node, token, "p", true);
-            Path backup = node.backups()
-                    .backUp(new BackupName("monday"))
-                    .toCompletableFuture()
-                    .get()
-                    .path();
+            Path backup = dir.resolve("monday");
+            TestCluster.backUp(node, backup);
             blog.stop("us");
             Trees.remove(config.data());
 

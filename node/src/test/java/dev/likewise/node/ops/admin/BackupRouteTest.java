@@ -2,13 +2,11 @@ package dev.likewise.node.ops.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,68 +20,37 @@ class BackupRouteTest {
         running.close();
     }
 
-    private HttpResponse<String> post(String body) {
-        return running.call("POST", running.adminUri("/v1/admin/backup"), body, "Content-Type", "application/json");
+    private HttpResponse<String> call(String method, String path, String body) {
+        return running.call(method, running.adminUri("/v1/admin/" + path), body, "Content-Type", "application/json");
     }
 
     @Test
-    void backupIsCreatedUnderTheRequestedNameAndDescribed() {
-        HttpResponse<String> response = post("{\"name\":\"us-2026-01-31\"}");
-
-        assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(TestJson.object(response.body()))
-                .isEqualTo(Map.of(
-                        "replica",
-                        "us/us-1/0aa",
-                        "at",
-                        "2026-01-31T09:30:00.000Z",
-                        "bytes",
-                        4_096L,
-                        "name",
-                        "us-2026-01-31",
-                        "path",
-                        "/backups/us-2026-01-31"));
-        assertThat(running.backups.asked).containsExactly(new BackupName("us-2026-01-31"));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "{}                    | missing",
-                "{\"name\":7}          | not a string",
-                "{\"name\":\"\"}       | not " + BackupName.EXPECTED,
-                "{\"name\":\"..\"}     | not " + BackupName.EXPECTED,
-                "{\"name\":\".us\"}    | not " + BackupName.EXPECTED,
-                "{\"name\":\"-us\"}    | not " + BackupName.EXPECTED,
-                "{\"name\":\"a/b\"}    | not " + BackupName.EXPECTED,
-                "{\"name\":\"/a\"}     | not " + BackupName.EXPECTED,
-                "{\"name\":\"a\\\\b\"} | not " + BackupName.EXPECTED,
-                "{\"name\":\"a b\"}    | not " + BackupName.EXPECTED,
-                "{\"name\":\"a\\nb\"}  | not " + BackupName.EXPECTED,
-                "{\"name\":\"b\\u00e4\"} | not " + BackupName.EXPECTED,
-            })
-    void invalidNameIsRejected(String body, String detail) {
-        HttpResponse<String> response = post(body);
-
-        assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(TestJson.object(response.body()).get("detail")).isEqualTo("name: " + detail);
-        assertThat(running.backups.asked).isEmpty();
+    void backupIsDescribed() {
+        assertThat(call("POST", "backup", "{}").body())
+                .isEqualTo(
+                        "{\"id\":\"b1\",\"cluster_id\":\"5f0c2a9e41d7b863\",\"replica\":\"us/us-1/0aa\","
+                                + "\"at\":\"2026-01-31T09:30:00.000Z\",\"files\":[{\"name\":\"backup\",\"bytes\":4096,\"sha256\":\"0a\"}]}");
     }
 
     @Test
-    void nameLengthIsLimited() {
-        assertThat(post("{\"name\":\"" + "a".repeat(128) + "\"}").statusCode()).isEqualTo(200);
-        assertThat(post("{\"name\":\"" + "a".repeat(129) + "\"}").statusCode()).isEqualTo(400);
+    void fileIsReadFromAnOffset() {
+        HttpResponse<String> response = call("GET", "backups/b1/content?file=db%2F7.sst&offset=5000000000", "");
+
+        assertThat(response.body()).isEqualTo("b1 db/7.sst 5000000000");
+        assertThat(response.headers().firstValue("Cache-Control")).contains("no-store");
     }
 
     @Test
-    void unknownFieldIsRejectedWithoutStartingABackup() {
-        HttpResponse<String> response = post("{\"name\":\"a\",\"to\":\"/a\"}");
+    void reportedFailureCannotForgeALogLine() {
+        call(
+                "PUT",
+                "backups/b1/outcome",
+                "{\"cluster_id\":\"5f0c2a9e41d7b863\",\"at\":\"2026-01-31T09:30:00Z\",\"failure\":\"no\\nINFO "
+                        + "x".repeat(2_000) + "\"}");
 
-        assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(TestJson.object(response.body()).get("detail")).isEqualTo("to: not known (expected: name)");
-        assertThat(running.backups.asked).isEmpty();
+        assertThat(running.backups.outcomes.get(0).orElseThrow())
+                .startsWith("no INFO x")
+                .hasSize(1_000);
     }
 
     @ParameterizedTest
@@ -94,7 +61,7 @@ class BackupRouteTest {
     })
     void failedBackupReportsItsCause(ErrorCode reason, int status, String type) {
         running.backups.failure = new ServiceException(reason, "for a reason");
-        HttpResponse<String> response = post("{\"name\":\"a\"}");
+        HttpResponse<String> response = call("POST", "backup", "{}");
 
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(TestJson.object(response.body()))

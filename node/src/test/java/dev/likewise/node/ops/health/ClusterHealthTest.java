@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.browser.Browser;
@@ -21,7 +20,6 @@ import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,8 +48,7 @@ class ClusterHealthTest {
                     cluster.start(cluster.config("ap").with("bootstrap", "true").with("link-timeout", "5s"));
             assertThat(awaitAlerts(us).headline()).isEqualTo("Healthy");
 
-            Files.writeString(dir.resolve("monday"), "a file is in the way");
-            assertThatThrownBy(() -> backUp(eu, "monday")).hasMessageContaining("is not a directory");
+            TestCluster.failBackup(eu, "monday is not a directory");
             Health failed = awaitAlerts(us, "LikewiseBackupFailed");
             assertThat(failed.headline()).isEqualTo("the last backup of eu/eu-1 failed");
             assertThat(failed.danger()).isEqualTo(Danger.AT_RISK);
@@ -62,7 +59,7 @@ class ClusterHealthTest {
             assertThat(commands(failed)).last().asString().endsWith("--yes --admin " + admin(eu));
             assertThat(Scrape.of(eu.adminAddress()).sum("likewise_backup_failed"))
                     .isEqualTo(1);
-            backUp(eu, "tuesday");
+            TestCluster.backUp(eu, dir.resolve("tuesday"));
 
             eu.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
             assertThatThrownBy(() -> TestCluster.likes(eu, 0, 1)).hasMessageContaining("the store");
@@ -122,22 +119,17 @@ class ClusterHealthTest {
             browser.find("#token").sendKeys(TOKEN, Keys.ENTER);
             browser.awaitText(".headline", "Healthy");
 
-            Files.writeString(dir.resolve("monday"), "a file is in the way");
-            assertThatThrownBy(() -> backUp(us, "monday")).hasMessageContaining("is not a directory");
+            TestCluster.failBackup(us, "monday is not a directory");
             browser.awaitText(".headline", "the last backup of us/us-1 failed");
             browser.find(".step:last-of-type button").sendKeys(Keys.ENTER);
             assertThat((String) browser.script("return getSelection().toString()"))
-                    .isEqualTo("likewise backup \"$(date -u +%Y%m%dT%H%M%SZ)\" --yes --admin " + admin(us));
+                    .isEqualTo("likewise backup --to backups --yes --admin " + admin(us));
 
             cluster.stop("us");
             browser.awaitText(".headline", "us/us-1 is not responding");
             assertThat(browser.find(".regions a").getDomAttribute("href")).isEqualTo(admin(eu) + "/");
             browser.open(URI.create("about:blank"));
         }
-    }
-
-    private static void backUp(Node node, String name) {
-        node.backups().backUp(new BackupName(name)).toCompletableFuture().join();
     }
 
     private static String admin(Node node) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.ExposedMetrics;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.security.TestAuthority;
@@ -83,11 +82,7 @@ class WarningsTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             assertThat(Scrape.of(us.adminAddress()).names()).doesNotContain("likewise_backup_age_seconds");
-            Instant at = us.backups()
-                    .backUp(new BackupName("monday"))
-                    .toCompletableFuture()
-                    .get()
-                    .at();
+            Instant at = TestCluster.backUp(us, dir.resolve("monday")).at();
             requireAge(us, at);
             cluster.stop("us");
 

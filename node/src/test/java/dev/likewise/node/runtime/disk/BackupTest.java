@@ -14,10 +14,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.Backup;
-import dev.likewise.node.api.Backups.BackupName;
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryState;
 import dev.likewise.node.runtime.disk.Restore.Restored;
@@ -30,7 +27,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,19 +40,8 @@ class BackupTest {
     @TempDir
     Path dir;
 
-    private static Backup backUp(Node node, String name) throws Exception {
-        return node.backups().backUp(new BackupName(name)).toCompletableFuture().get();
-    }
-
-    private static ServiceException rejection(Node node, String name) {
-        try {
-            backUp(node, name);
-        } catch (ExecutionException e) {
-            return (ServiceException) e.getCause();
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
-        throw new AssertionError("the backup unexpectedly succeeded: " + name);
+    private Backup backUp(Node node, String name) {
+        return TestCluster.backUp(node, dir.resolve(name));
     }
 
     private Path data(String region) {
@@ -170,7 +155,8 @@ class BackupTest {
             Node again = cluster.start(cluster.config("us"));
 
             assertThat(failed).isFalse();
-            assertThat(backup.bytes()).isEqualTo(Trees.bytes(dir.resolve("backup/db")));
+            assertThat(backup.files().stream().mapToLong(file -> file.bytes()).sum())
+                    .isEqualTo(Trees.bytes(dir.resolve("backup")));
             assertThat(again.view().self()).isNotEqualTo(old);
             assertThat(again.view().members().isRetired(old)).isTrue();
             assertThat(total(again)).isBetween(before, after);
@@ -273,8 +259,8 @@ class BackupTest {
 
             assertThat(again.view().notReady()).isPresent();
             assertThat(again.writes().rejection()).isPresent();
-            assertThat(rejection(again, "other").getMessage())
-                    .isEqualTo(
+            assertThatThrownBy(() -> backUp(again, "other"))
+                    .hasRootCauseMessage(
                             "this node has not completed its initial sync or rebuild: use another node, or see 'likewise status'");
             assertThat(QuarantinedStore.all(data("eu")).get(0).recovery()).isEqualTo(RecoveryState.NOT_YET);
             String incarnation = QuarantinedStore.all(data("eu")).get(0).incarnation();
@@ -415,65 +401,33 @@ class BackupTest {
     }
 
     @Test
-    void backupRequiresAnEmptyDirectory() throws Exception {
+    void backupHasAListAManifestAndTheStore() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             likes(us, 0, 5);
-            Path empty = Files.createDirectories(dir.resolve("empty"));
-            Backup made = backUp(us, "empty");
-            assertThat(made.name()).isEqualTo("empty");
-            assertThat(made.path()).isEqualTo(empty);
-            assertThat(names(empty)).containsExactly("SHA256SUMS", "backup", "db");
-            assertThat(Files.readAllLines(empty.resolve("backup")))
+            backUp(us, "monday");
+
+            assertThat(names(dir.resolve("monday"))).containsExactly("SHA256SUMS", "backup", "db");
+            assertThat(Files.readAllLines(dir.resolve("monday/backup")))
                     .startsWith(
                             "likewise backup 1",
                             "cluster test",
                             "cluster-id " + us.view().members().cluster(),
                             "replica " + us.view().self());
-
-            assertRejected(us, "empty", "is not empty, it holds 'SHA256SUMS': choose another name");
-            assertRejected(us, "us", "is not empty, it holds 'backed-up': choose another name");
-            Files.createFile(dir.resolve("file"));
-            assertRejected(us, "file", "is not a directory");
-            assertThat(names(empty)).containsExactly("SHA256SUMS", "backup", "db");
             assertThat(names(data("us"))).doesNotContain("backup.new");
         }
     }
 
     @Test
-    void backupDirectoryIsCreated() throws Exception {
+    void interruptedDownloadKeepsNodesOutUntilTheRestoreIsRepeated() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(cluster.config("us")
-                    .with("bootstrap", "true")
-                    .with("backup-dir", dir.resolve("a/b").toString()));
-            assertThat(backUp(us, "c").path()).isEqualTo(dir.resolve("a/b/c"));
-            assertThat(names(dir.resolve("a/b/c"))).containsExactly("SHA256SUMS", "backup", "db");
-        }
-    }
+            backUp(cluster.bootstrap("us"), "monday");
+            Files.createDirectories(Restore.downloadDirectory(data("eu")).resolve("db"));
 
-    @Test
-    void unwritableBackupDirectoryIsReported() throws Exception {
-        Path file = Files.createFile(dir.resolve("file"));
-        try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("backup-dir", file.toString()));
-            assertRejected(us, "a", "'" + file.resolve("a") + "' cannot be written");
+            assertThatThrownBy(() -> cluster.bootstrap("eu")).hasMessageContaining("holds an unfinished restore");
+            new Restore(dir.resolve("monday"), data("eu"), Optional.empty()).run();
+            assertThat(names(data("eu"))).containsExactly("db");
         }
-    }
-
-    @Test
-    void nodeWithoutABackupDirectoryRejectsBackups() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("backup-dir"));
-            assertRejected(us, "a", "this node has no directory for backups: start it with backup-dir");
-        }
-    }
-
-    private static void assertRejected(Node node, String name, String reason) {
-        ServiceException rejection = rejection(node, name);
-        assertThat(rejection.code()).isEqualTo(ErrorCode.BACKUP_REJECTED);
-        assertThat(rejection).hasMessageContaining(reason);
     }
 
     @Test

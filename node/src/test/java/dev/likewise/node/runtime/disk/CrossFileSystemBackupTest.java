@@ -8,16 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.Backups.BackupName;
-import dev.likewise.node.api.ErrorCode;
-import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +52,7 @@ class CrossFileSystemBackupTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             TestCluster.await(List.of(tap(us, "p", "u1", true), tap(us, "p", "u2", true)));
-            us.backups().backUp(new BackupName("disk")).toCompletableFuture().get();
+            TestCluster.backUp(us, dir.resolve("disk"));
             assertThat(dir.resolve("us/backup.new")).doesNotExist();
             cluster.stop("us");
             Trees.remove(dir.resolve("us"));
@@ -69,34 +66,11 @@ class CrossFileSystemBackupTest {
     }
 
     @Test
-    void fullDiskIsReportedAndLeftUnchanged() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("backup-dir", disk.toString()));
-            Files.write(disk.resolve("filler"), new byte[(DISK_KIB - 40) << 10]);
-            Path to = disk.resolve("backup");
-            assertThatThrownBy(() -> us.backups()
-                            .backUp(new BackupName("backup"))
-                            .toCompletableFuture()
-                            .get())
-                    .isInstanceOf(ExecutionException.class)
-                    .cause()
-                    .hasMessage("the backup in '" + to + "' failed (no space left on device)")
-                    .extracting(e -> ((ServiceException) e).code())
-                    .isEqualTo(ErrorCode.BACKUP_FAILED);
-
-            assertThat(to).doesNotExist();
-            assertThat(dir.resolve("us/backup.new")).doesNotExist();
-            TestCluster.await(List.of(tap(us, "p", "u1", true)));
-        }
-    }
-
-    @Test
     void restoreOntoAFullDiskCanBeRetried() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             TestCluster.await(List.of(tap(us, "p", "u1", true)));
-            us.backups().backUp(new BackupName("backup")).toCompletableFuture().get();
+            TestCluster.backUp(us, dir.resolve("backup"));
             Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_KIB - 40) << 10]);
             Path data = disk.resolve("data");
             assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data, Optional.empty()).run())
@@ -120,19 +94,19 @@ class CrossFileSystemBackupTest {
         run("mount", "-o", "remount,size=100m", disk.toString());
         try (TestCluster cluster = new TestCluster(disk)) {
             Node us = cluster.bootstrap("us");
+            Backup backup = us.backups().begin().toCompletableFuture().get();
+            // As if the copy went to the store's own disk.
+            Path copy = Files.write(
+                    disk.resolve("copy"), new byte[(int) (disk.toFile().getUsableSpace() * 3 / 4)]);
+
             assertThatThrownBy(() -> us.backups()
-                            .backUp(new BackupName("monday"))
+                            .read(backup.id(), "backup", 0)
                             .toCompletableFuture()
                             .get())
-                    .hasMessageContaining("put backup-dir on another disk");
-            assertThat(disk.resolve("monday")).doesNotExist();
-
-            cluster.stop("us");
-            cluster.start(cluster.config("us").with("backup-dir", dir.toString()))
-                    .backups()
-                    .backUp(new BackupName("monday"))
-                    .toCompletableFuture()
-                    .get();
+                    .hasMessageContaining("the node's own disk is filling up");
+            assertThat(disk.resolve("us/backup.new")).doesNotExist();
+            Files.delete(copy);
+            TestCluster.backUp(us, dir.resolve("elsewhere"));
         }
     }
 }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,11 +48,8 @@ class DamagedBackupTest {
     }
 
     private Path backUp(String name) {
-        return us.backups()
-                .backUp(new BackupName(name))
-                .toCompletableFuture()
-                .join()
-                .path();
+        TestCluster.backUp(us, dir.resolve(name));
+        return dir.resolve(name);
     }
 
     private static List<Path> tables(Path dir) throws IOException {

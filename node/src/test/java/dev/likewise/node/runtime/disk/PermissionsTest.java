@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,10 +44,9 @@ class PermissionsTest {
             cluster.bootstrap("eu");
             TestCluster.likes(us, 0, 1);
             cluster.awaitConverged();
-            us.backups().backUp(new BackupName("backup")).toCompletableFuture().join();
+            TestCluster.backUp(us, dir.resolve("backup"));
             cluster.stop("us");
             assertPrivate(data);
-            assertPrivate(dir.resolve("backup"));
 
             Trees.remove(data);
             new Restore(

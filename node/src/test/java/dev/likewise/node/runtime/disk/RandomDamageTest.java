@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
@@ -124,10 +123,7 @@ class RandomDamageTest {
                 model.write(us, 30, random);
                 assertThat(model.tap(us, random)).isTrue();
                 // A backup begins with a checkpoint.
-                us.backups()
-                        .backUp(new BackupName("backup" + table))
-                        .toCompletableFuture()
-                        .get();
+                TestCluster.backUp(us, dir.resolve("backup" + table));
             }
             // A restart leaves only live records in the log.
             cluster.stop("us");

@@ -3,10 +3,10 @@ package dev.likewise.node.runtime.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Backups.Backup;
-import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.Settings.StoreSettings;
@@ -17,17 +17,22 @@ import dev.likewise.replication.store.NodeStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that are blocked partway through. */
+/** Backups that overlap, or that end partway through. */
 class StoreBackupsTest {
     private static final StoreIdentity IDENTITY =
             new StoreIdentity("test", new ShardPlacement(4, 1), ReplicaId.parse("us/us-1/0a"));
@@ -37,6 +42,7 @@ class StoreBackupsTest {
 
     private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
+    private final AtomicLong ticks = new AtomicLong();
     private RocksNodeStore store;
     private StoreBackups backups;
 
@@ -50,10 +56,11 @@ class StoreBackupsTest {
     private StoreBackups start() {
         return new StoreBackups(
                 new DataFiles(dir.resolve("data")),
-                Optional.of(dir),
+                Duration.ofHours(36).toMillis(),
                 this::whenReleased,
                 () -> false,
                 Clock.systemUTC(),
+                ticks::get,
                 new Supervisor());
     }
 
@@ -80,7 +87,7 @@ class StoreBackupsTest {
         store.close();
     }
 
-    private static ServiceException failure(CompletableFuture<Backup> response) {
+    private static ServiceException failure(CompletableFuture<?> response) {
         try {
             throw new AssertionError("the backup unexpectedly succeeded: " + response.get());
         } catch (ExecutionException e) {
@@ -90,23 +97,107 @@ class StoreBackupsTest {
         }
     }
 
+    private Backup offered() {
+        released.countDown();
+        return backups.begin().join();
+    }
+
+    private void finish(Backup backup, String... failure) {
+        backups.finish(
+                        backup.id(),
+                        backup.clusterId(),
+                        backup.at(),
+                        Stream.of(failure).findAny())
+                .join();
+    }
+
+    private Instant ageCountsFrom() {
+        return new DataFiles(dir.resolve("data")).backedUp().orElseThrow();
+    }
+
     @Test
     void onlyOneBackupRunsAtATime() throws Exception {
-        CompletableFuture<Backup> first = backups.backUp(new BackupName("first"));
+        CompletableFuture<Backup> first = backups.begin();
         begun.await();
-        assertThat(failure(backups.backUp(new BackupName("second"))).code()).isEqualTo(ErrorCode.BACKUP_RUNNING);
-        assertThat(dir.resolve("second")).doesNotExist();
+        assertThat(failure(backups.begin()).code()).isEqualTo(ErrorCode.BACKUP_RUNNING);
         released.countDown();
 
-        assertThat(first.get().path()).isEqualTo(dir.resolve("first"));
-        backups.backUp(new BackupName("second")).get();
-        assertThat(dir.resolve("second/backup")).exists();
+        // A slow client keeps its backup for as long as it reads.
+        for (int i = 0; i < 3; i++) {
+            assertThat(backups.read(first.get().id(), "backup", 0).get()).isNotEmpty();
+            ticks.addAndGet(StoreBackups.IDLE_BEFORE_TAKEOVER.toMillis() - 1);
+            assertThat(failure(backups.begin()).code()).isEqualTo(ErrorCode.BACKUP_RUNNING);
+        }
+        assertThat(backups.failure()).isEmpty();
+        finish(first.get());
+        assertThat(dir.resolve("data/backup.new")).doesNotExist();
+        finish(offered());
+    }
+
+    @Test
+    void nextBackupTakesOverFromAKilledClient() {
+        Backup killed = offered();
+        ticks.addAndGet(StoreBackups.IDLE_BEFORE_TAKEOVER.toMillis());
+        Backup next = offered();
+
+        assertThat(backups.failure().orElseThrow()).contains("interrupted");
+        assertThat(failure(backups.read(killed.id(), "backup", 0)).code()).isEqualTo(ErrorCode.NOT_FOUND);
+        finish(killed, "too late");
+        assertThat(backups.read(next.id(), "backup", 0).join()).isNotEmpty();
+        finish(next);
+        assertThat(backups.failure()).isEmpty();
+    }
+
+    @Test
+    void abandonedBackupIsReleasedAndHasFailed() {
+        offered();
+        ticks.addAndGet(StoreBackups.IDLE_MAX.toMillis());
+
+        Awaitility.await().until(() -> backups.failure().isPresent());
+        assertThat(dir.resolve("data/backup.new")).doesNotExist();
+    }
+
+    @Test
+    void onlyListedFilesCanBeRead() {
+        Backup backup = offered();
+
+        for (String file : List.of("../db/CURRENT", "db/../backup", "/etc/passwd", "db")) {
+            assertThat(failure(backups.read(backup.id(), file, 0)).code()).isEqualTo(ErrorCode.NOT_FOUND);
+        }
+        assertThat(backups.read(backup.id(), "db/CURRENT", 1 << 30).join()).isEmpty();
+    }
+
+    @Test
+    void ageCountsFromTheFirstStartUntilABackupReachesItsDestination() {
+        Instant firstStart = ageCountsFrom();
+        finish(offered(), "the bucket is gone");
+        backups.close();
+        backups = start();
+        Backup backup = offered();
+        assertThat(ageCountsFrom()).isEqualTo(firstStart);
+
+        finish(backup);
+        assertThat(ageCountsFrom()).isEqualTo(backup.at());
+    }
+
+    @Test
+    void backupOfAnotherClusterOrFromTheFutureDoesNotSilenceTheAlert() {
+        Backup backup = offered();
+        Instant before = ageCountsFrom();
+
+        assertThat(failure(backups.finish(
+                                "other", ClusterId.parse("5f0c2a9e41d7b863"), Instant.now(), Optional.empty()))
+                        .code())
+                .isEqualTo(ErrorCode.BACKUP_REJECTED);
+        assertThat(ageCountsFrom()).isEqualTo(before);
+        backups.finish("sibling's", backup.clusterId(), Instant.now().plusSeconds(86_400), Optional.empty())
+                .join();
+        assertThat(ageCountsFrom()).isBetween(before, Instant.now());
     }
 
     @Test
     void shutdownAbortsABackupAndCleansUp() throws Exception {
-        CompletableFuture<Backup> response = backups.backUp(new BackupName("new"));
-        Path empty = Files.createDirectories(dir.resolve("empty"));
+        CompletableFuture<Backup> response = backups.begin();
         begun.await();
         Thread closing = new Thread(backups::close);
         closing.start();
@@ -116,10 +207,8 @@ class StoreBackupsTest {
 
         assertThat(failure(response).code()).isEqualTo(ErrorCode.BACKUP_FAILED);
         assertThat(failure(response)).hasMessageContaining("failed (the node is shutting down)");
-        assertThat(dir.resolve("new")).doesNotExist();
         assertThat(dir.resolve("data/backup.new")).doesNotExist();
-        assertThat(failure(backups.backUp(new BackupName("empty"))).code()).isEqualTo(ErrorCode.BACKUP_FAILED);
-        assertThat(empty).isEmptyDirectory();
+        assertThatThrownBy(backups.begin()::get).hasMessageContaining("shutting down");
     }
 
     @Test
@@ -127,31 +216,27 @@ class StoreBackupsTest {
         store.close();
         released.countDown();
 
-        ServiceException failure = failure(backups.backUp(new BackupName("backup")));
+        ServiceException failure = failure(backups.begin());
         assertThat(failure.code()).isEqualTo(ErrorCode.BACKUP_FAILED);
         assertThat(failure).hasMessageContaining("the store is closed");
-        assertThat(dir.resolve("backup")).doesNotExist();
-        assertThatThrownBy(() -> new Restore(dir.resolve("backup"), dir.resolve("again"), Optional.empty()).run())
-                .isInstanceOf(DiskException.class);
+        assertThat(dir.resolve("data/backup.new")).doesNotExist();
     }
 
     @Test
-    void failureSurvivesRestartsUntilABackupSucceeds() throws Exception {
-        released.countDown();
-        Files.createFile(dir.resolve("taken"));
-        String reason = failure(backups.backUp(new BackupName("taken"))).getMessage();
+    void failureSurvivesRestartsUntilABackupSucceeds() {
+        finish(offered(), "no space left");
         backups.close();
 
         backups = start();
-        assertThat(backups.failure()).contains(reason);
-        backups.backUp(new BackupName("free")).get();
+        assertThat(backups.failure()).contains("no space left");
+        finish(offered());
         assertThat(backups.failure()).isEmpty();
         assertThat(failureAfterRestart()).isEmpty();
     }
 
     @Test
     void backupHasFailedIfTheProcessIsKilledDuringIt() throws Exception {
-        backups.backUp(new BackupName("killed"));
+        backups.begin();
         begun.await();
 
         assertThat(backups.failure()).isEmpty();
@@ -160,7 +245,7 @@ class StoreBackupsTest {
 
     @Test
     void failureSurvivesARestartEvenIfItsReasonCannotBeSaved() throws Exception {
-        CompletableFuture<Backup> response = backups.backUp(new BackupName("full"));
+        CompletableFuture<Backup> response = backups.begin();
         begun.await();
         Files.createDirectory(dir.resolve("data/backup-failed.new"));
         store.close();

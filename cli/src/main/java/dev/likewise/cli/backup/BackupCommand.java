@@ -1,0 +1,289 @@
+package dev.likewise.cli.backup;
+
+import dev.likewise.cli.base.AdminOptions;
+import dev.likewise.cli.base.ClientCommand;
+import dev.likewise.cli.base.Confirmation;
+import dev.likewise.cli.client.Unreachable;
+import dev.likewise.cli.consumer.archive.ArchiveOptions;
+import dev.likewise.cli.consumer.archive.ArchiveStorage;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.client.Admin.Backup;
+import dev.likewise.client.Admin.BackupFile;
+import dev.likewise.client.Admin.NodeStatus;
+import dev.likewise.client.AdminClient;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code likewise backup}. */
+@Command(
+        name = "backup",
+        description = {
+            "Copies a running node's store through its admin port into a directory or an S3 bucket. The copy includes"
+                    + " all taps acknowledged so far, and is the input of 'likewise restore'. It is read back before it"
+                    + " counts as a success. If the node has generated a visitor.key, the backup includes that secret.",
+            "Given several nodes of one cell, it backs up the first that is able to, and reports the backup to all."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  likewise backup --to s3://cold/backups --keep 7d --yes",
+            "  likewise backup before-upgrade --to /var/backups --admin http://127.0.0.1:7081",
+            "  likewise backup verify /var/backups/before-upgrade"
+        })
+public final class BackupCommand extends ClientCommand {
+    /** How error messages call a directory or bucket with backups. */
+    public static final String LOCATION = "backup location";
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,254}");
+    private static final Duration PREPARATION_TIMEOUT = Duration.ofDays(1);
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(2);
+
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "A new name for a backup that --keep never deletes: letters, digits, '.', '_' and '-'."
+                    + " Default: CLUSTER.CELL.REGION.CLUSTER_ID/TIME-NODE.")
+    String name;
+
+    @Option(
+            names = "--to",
+            paramLabel = "LOCATION",
+            description = "A directory on this machine, or s3://BUCKET/PREFIX.")
+    String to;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            description = "After a successful backup, delete the unnamed ones of the same cluster, cell and region that"
+                    + " are older than this. Default: keep all.")
+    Duration keep;
+
+    @Mixin
+    ArchiveOptions s3 = new ArchiveOptions();
+
+    @Mixin
+    Confirmation confirmation;
+
+    @Mixin
+    AdminOptions admins;
+
+    private record Source(AdminClient client, NodeStatus status) {
+        /**
+         * Returns the folder of the backups that retention compares. It has the cluster's id, so that a cluster that has
+         * started again empty, or from a backup, does not replace the backups of its predecessor.
+         */
+        String series(String clusterId) {
+            return checked(status.cluster()
+                    + status.cell().map(cell -> "." + cell).orElse("") + "." + status.region() + "." + clusterId);
+        }
+    }
+
+    private record Preview(String replica, String to, List<String> expired, boolean dryRun) {}
+
+    private record Made(String replica, String at, long bytes, String path, List<String> deleted) {}
+
+    @Override
+    protected int run(Output output) {
+        // The parser would also demand a required option before the subcommand.
+        if (to == null) {
+            throw Failure.usage("--to is missing (expected: a directory, or s3://BUCKET/PREFIX)");
+        }
+        Optional.ofNullable(name).ifPresent(BackupCommand::checked);
+        rejectUnless(name == null, "on a backup with a NAME", "--keep");
+        rejectUnless(to.startsWith("s3://"), "without an s3:// location", ArchiveOptions.names());
+        List<Source> sources = reachableNodes(output);
+        try (ArchiveStorage storage = s3.open(LOCATION, to, trust(), shell.environment())) {
+            BackupLocation location = new BackupLocation(storage);
+            Source first = sources.get(0);
+            String description = "would back up the store of " + first.status.replica() + " to " + Text.printable(to);
+            if (confirmation.isDryRun()) {
+                List<String> expired =
+                        expired(location, first.series(first.status.clusterId().orElse("")), Instant.now());
+                output.result(
+                        new Preview(first.status.replica(), to, expired, true),
+                        description + ", and delete " + Text.count(expired.size(), "older backup") + ".");
+            } else {
+                confirmation.require(
+                        shell,
+                        description + (keep == null ? "." : ", and delete older backups."),
+                        "yes",
+                        "nothing was backed up");
+                backUp(sources, location, output);
+            }
+            return ExitCode.OK;
+        } catch (IOException e) {
+            throw ArchiveOptions.unusable(LOCATION, to, e);
+        }
+    }
+
+    private static String checked(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw Failure.usage("NAME: '" + Text.printable(name) + "' (expected: letters, digits, '.', '_' and '-',"
+                    + " the first a letter or digit; --to specifies the directory)");
+        }
+        return name;
+    }
+
+    private List<Source> reachableNodes(Output output) {
+        List<Source> sources = new ArrayList<>();
+        List<Failure> failures = new ArrayList<>();
+        for (AdminClient node : admins.clients()) {
+            try {
+                sources.add(new Source(node, node.status().value()));
+            } catch (Failure e) {
+                failures.add(e);
+            }
+        }
+        if (sources.isEmpty()) {
+            throw Unreachable.all(failures);
+        }
+        failures.forEach(failure -> output.warning(failure.getMessage()));
+        if (sources.stream()
+                        .flatMap(node -> node.status.clusterId().stream())
+                        .distinct()
+                        .count()
+                > 1) {
+            throw Failure.usage("--admin: the nodes are in different clusters or cells (expected: nodes of one; back up"
+                    + " each cell with a command of its own)");
+        }
+        return sources;
+    }
+
+    private void backUp(List<Source> sources, BackupLocation location, Output output) throws IOException {
+        for (int i = 0; ; i++) {
+            Backup backup;
+            try {
+                backup = sources.get(i)
+                        .client
+                        .withTimeout(timeoutOr(PREPARATION_TIMEOUT))
+                        .beginBackup()
+                        .value();
+            } catch (Failure e) {
+                if (i == sources.size() - 1) {
+                    throw e;
+                }
+                output.warning(e.getMessage());
+                continue;
+            }
+            try {
+                copy(backup, sources.get(i), sources, location, output);
+                return;
+            } catch (IOException | Failure e) {
+                String reason =
+                        (e instanceof IOException io ? ArchiveOptions.unusable(LOCATION, to, io) : e).getMessage();
+                report(sources.get(i), backup, Optional.of(reason), output);
+                throw e;
+            }
+        }
+    }
+
+    private void copy(Backup backup, Source source, List<Source> all, BackupLocation location, Output output)
+            throws IOException {
+        String series = source.series(backup.clusterId());
+        String node = checked(source.status.node());
+        String path = name != null ? name : BackupLocation.datedPath(series, backup.at(), node);
+        // One wrong clock must not make backups look old.
+        Instant now = Collections.min(List.of(backup.at(), Instant.now()));
+        try {
+            // This comes first, so that commands that are killed again and again do not fill the location.
+            location.deleteAbandoned(series, node, now);
+        } catch (IOException e) {
+            output.warning("cannot delete incomplete backups: " + e.getMessage());
+        }
+        AdminClient reader = source.client.withTimeout(READ_TIMEOUT);
+        location.write(path, backup, file -> content(reader, backup, file));
+        all.forEach(one -> report(one, backup, Optional.empty(), output));
+
+        long bytes = backup.files().stream().mapToLong(BackupFile::bytes).sum();
+        String where = location.storage().toString().replaceFirst("/*$", "/") + path;
+        if (!output.isJson()) {
+            output.line("backup of " + backup.replica() + " as of " + Text.time(backup.at()) + " in "
+                    + Text.printable(where) + ": " + Text.bytes(bytes));
+        }
+        // All of these are older than the new backup.
+        List<String> expired = expired(location, series, now);
+        for (String old : expired) {
+            try {
+                location.delete(old);
+            } catch (IOException e) {
+                throw new IOException(
+                        "the new backup is complete, but " + old + " cannot be deleted: " + e.getMessage(), e);
+            }
+            output.note("deleted " + Text.printable(old));
+        }
+        if (keep != null) {
+            warnOfPredecessors(location, source.status, series, output);
+        }
+        if (output.isJson()) {
+            output.json(new Made(backup.replica(), Text.time(backup.at()), bytes, where, expired));
+        }
+    }
+
+    private List<String> expired(BackupLocation location, String series, Instant now) throws IOException {
+        return keep == null ? List.of() : location.olderThan(series, now.minus(keep));
+    }
+
+    /** The backups from before a restore or the first split would otherwise keep erased data unnoticed. */
+    private static void warnOfPredecessors(BackupLocation location, NodeStatus node, String series, Output output)
+            throws IOException {
+        String cell = node.cell().map(own -> "(\\." + Pattern.quote(own) + ")?").orElse("");
+        location.storage().topLevel().stream()
+                .map(folder -> folder.replaceFirst("/$", ""))
+                .filter(folder -> !folder.equals(series)
+                        && folder.matches(Pattern.quote(node.cluster()) + cell
+                                + Pattern.quote("." + node.region() + ".") + "\\w+"))
+                .forEach(folder -> output.warning("--keep does not apply to " + folder
+                        + ", which is from an earlier cluster of this name: delete it once you no longer need it"));
+    }
+
+    /** A node that misses the outcome raises an alert by itself. */
+    private static void report(Source node, Backup backup, Optional<String> failure, Output output) {
+        try {
+            node.client.finishBackup(backup, failure);
+        } catch (Failure e) {
+            output.warning("cannot report the backup to " + node.status.node() + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns a stream that fetches each part of a file when it is needed. */
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream has no other lazy constructor.
+    private static InputStream content(AdminClient node, Backup backup, BackupFile file) {
+        return new SequenceInputStream(new Enumeration<InputStream>() {
+            private long offset;
+
+            @Override
+            public boolean hasMoreElements() {
+                return offset < file.bytes();
+            }
+
+            @Override
+            public InputStream nextElement() {
+                byte[] part = node.readBackup(backup, file.name(), offset);
+                // A file that ends early fails its checksum.
+                offset = part.length == 0 ? file.bytes() : offset + part.length;
+                return new ByteArrayInputStream(part);
+            }
+        }) {
+            /** The inherited method would fetch all remaining parts, in order to close them. */
+            @Override
+            public void close() {}
+        };
+    }
+}

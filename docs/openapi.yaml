@@ -3211,6 +3211,13 @@ paths:
         then copies. The node releases them when it learns the outcome, or after ten minutes without a read. The response
         is 409 if the node is still joining, or if another backup was read in the last 30 seconds. If the node has
         generated a `visitor.key`, the backup includes that secret.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
       responses:
         "200":
           description: The backup contains all taps that were acknowledged before the call.
@@ -3218,9 +3225,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Backup"
+        "400":
+          $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/TryAgain"
@@ -3266,6 +3277,8 @@ paths:
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
         "503":
@@ -3297,12 +3310,8 @@ paths:
             schema:
               $ref: "#/components/schemas/BackupOutcome"
       responses:
-        "200":
+        "204":
           description: The node has recorded the outcome.
-          content:
-            application/json:
-              schema:
-                type: object
         "400":
           $ref: "#/components/responses/Problem"
         "403":
@@ -3310,6 +3319,44 @@ paths:
         "409":
           $ref: "#/components/responses/Problem"
         "415":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/users:export:
+    post:
+      operationId: exportUser
+      tags: ["Admin: data"]
+      security:
+        - {}
+        - adminToken: [admin]
+      summary: Export one user's data
+      description: >-
+        Returns one page of what this cell stores about a user, without other people's private data. The pages search the
+        whole store, so many are empty; continue on the same node until `next_cursor` is null. With cells, read every
+        cell, with that cell's `range_from` and `range_to`. The response is 421 if the range is not the node's, or if the
+        request has no range and there are several cells. See `docs/how-to/operate/erasure.md`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/UserExportRequest"
+      responses:
+        "200":
+          description: A page.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/UserExportPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/TryAgain"
@@ -5579,17 +5626,19 @@ components:
           type: array
           description: Copy them in this order, so that only a complete copy has the last one.
           items:
-            type: object
-            required: [name, bytes, sha256]
-            properties:
-              name:
-                type: string
-                description: The path in the backup's directory.
-              bytes:
-                type: integer
-                format: int64
-              sha256:
-                type: string
+            $ref: "#/components/schemas/BackupFile"
+    BackupFile:
+      type: object
+      required: [name, bytes, sha256]
+      properties:
+        name:
+          type: string
+          description: The path in the backup's directory.
+        bytes:
+          type: integer
+          format: int64
+        sha256:
+          type: string
     Member:
       type: object
       required: [replica, region, node, incarnation, gossip, http, retired]
@@ -6530,6 +6579,71 @@ components:
         range_to:
           type: integer
           description: The first position after that range.
+    UserExportRequest:
+      type: object
+      required: [user]
+      additionalProperties: false
+      properties:
+        user:
+          type: string
+        cursor:
+          type: string
+          description: The `next_cursor` of the previous page.
+        range_from:
+          type: integer
+          description: The start of the range that the caller expects this cell to own; see `GET /v1/admin/cells`.
+        range_to:
+          type: integer
+          description: The first position after that range.
+    UserExportPage:
+      type: object
+      required: [records, unreadable_rows, next_cursor]
+      properties:
+        records:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserRecord"
+        unreadable_rows:
+          type: integer
+          description: The damaged rows that were skipped and may be about the user. Use another node unless it is 0.
+        next_cursor:
+          type: [string, "null"]
+          description: Null on the last page. It can contain other users' ids, so do not pass it on.
+    UserRecord:
+      type: object
+      required: [type, active]
+      properties:
+        type:
+          type: string
+          description: "`like`, or a record type of `docs/reference/formats.md`."
+        post:
+          type: string
+        comment:
+          type: string
+          description: The id of a comment or reply.
+        target:
+          type: string
+          description: Whom the user has followed, blocked or restricted.
+        by:
+          type: string
+          description: Who has added the user to a public list, such as a follower.
+        visitor:
+          type: string
+          description: The visitor id that an account has adopted.
+        reaction:
+          type: string
+        active:
+          type: boolean
+          description: False if it has been removed, as by an unlike, and is not yet garbage-collected.
+        created_at:
+          type: string
+          format: date-time
+        changed_at:
+          type: string
+          format: date-time
+        value:
+          type: object
+          description: The text and status of a comment, the reason for a report, or a setting, as in an export's `record_value`.
     ErasureProof:
       type: string
       pattern: "^(user|post)-[0-9a-f]{32}$"

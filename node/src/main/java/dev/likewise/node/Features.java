@@ -32,6 +32,7 @@ import dev.likewise.node.feature.sample.GatewaySample;
 import dev.likewise.node.feature.sample.SampleExtra;
 import dev.likewise.node.feature.sample.SampleFeature;
 import dev.likewise.node.feature.transfer.ImportRoute;
+import dev.likewise.node.feature.transfer.UserExportRoute;
 import dev.likewise.node.feature.trending.GatewayTrending;
 import dev.likewise.node.feature.trending.HotPosts;
 import dev.likewise.node.feature.trending.TrendingFeature;
@@ -100,6 +101,7 @@ public final class Features {
                     new TrendingFeature(shared, hotPosts),
                     new ChangesFeature(events, view, cell, shared),
                     new ImportRoute(shared, cell, view),
+                    new UserExportRoute(events, shared, cell, view),
                     local.siblings(),
                     new GatewayLinks(
                             new GatewayLinks.NodeParts(view, cell, idempotencyRecords, local.gateways()), services)));

@@ -3,6 +3,7 @@ package dev.likewise.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.CommentReport;
@@ -25,6 +26,7 @@ import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
+import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
@@ -32,8 +34,13 @@ import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.store.CommitBuilder;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.StoredRegister;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Takes one register of every relation through export, import, audit, erasure and recovery. The registers are derived
+ * Takes one register of every relation through both exports, import, audit, erasure and recovery. The registers are derived
  * from the schema, so a new row is covered without a change here, unless its registers need a body.
  */
 class RelationSchemaTest {
@@ -211,6 +218,61 @@ class RelationSchemaTest {
                             && relation.element() == IdType.COMMENT_ID
                             && relation.erasure() == Relation.ErasureRule.WITH_TEXT);
         }
+    }
+
+    @Test
+    void exportOfAUserHasWhatErasureRemovesExceptOtherPeoplesRecords() throws Exception {
+        List<BackdatedWrite> all = samples();
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node node = cluster.bootstrap("eu");
+            BackdatedWrites.write(node.writes(), all);
+            List<String> ofUser = exportedTypes(node, USER);
+            List<String> ofOther = exportedTypes(node, OTHER);
+
+            node.erasures()
+                    .erase(List.of(new Erasure(Erasure.Kind.USER, USER)))
+                    .toCompletableFuture()
+                    .join();
+            await().until(() -> node.erasures()
+                            .status(List.of(new Erasure(Erasure.Kind.USER, USER)))
+                            .toCompletableFuture()
+                            .join()
+                            .erasures()
+                            .get(0)
+                            .state()
+                    == Erasures.ErasureState.REMOVED);
+            List<BackdatedWrite> erased = new ArrayList<>(all);
+            erased.removeIf(write -> {
+                LwwRegister left =
+                        node.reads().registers(List.of(write.key())).get(0).register();
+                return left.present() && left.body().equals(write.body());
+            });
+
+            // The other user follows this one in undeclared, and therefore private, relations. A pin is the act of the
+            // post's author.
+            assertThat(ofOther).containsExactlyInAnyOrder("relation:follow", "relation:follows");
+            assertThat(erased.stream()
+                            .map(write -> write.key()
+                                    .subject()
+                                    .relation()
+                                    .recordType()
+                                    .orElseThrow()))
+                    .containsExactlyInAnyOrderElementsOf(Stream.of(ofUser, ofOther, List.of("pin"))
+                            .flatMap(List::stream)
+                            .toList());
+        }
+    }
+
+    private static List<String> exportedTypes(Node node, String user) throws Exception {
+        HttpResponse<String> page = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create(TestCells.adminUrl(node) + "/v1/admin/users:export"))
+                                .header("Content-Type", "application/json")
+                                .POST(HttpRequest.BodyPublishers.ofString("{\"user\":\"" + user + "\"}"))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertThat(page.body()).contains("\"next_cursor\":null");
+        return new ObjectMapper().readTree(page.body()).required("records").findValuesAsText("type");
     }
 
     /** Clients choose comment ids, so two regions can accept the same id under different posts. */

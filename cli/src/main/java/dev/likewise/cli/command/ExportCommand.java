@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.TokenOption;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,6 +65,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  likewise export likes.csv",
+            "  likewise export ann.json --user ann",
             "  likewise export for-excel.csv --escape-formulas",
             "  likewise export likes.ndjson.gz --admin 127.0.0.1:7081",
             "  likewise export --json --url http://127.0.0.1:8080",
@@ -99,6 +102,12 @@ public final class ExportCommand extends ClientCommand {
     String of;
 
     @Option(
+            names = "--user",
+            paramLabel = "ID",
+            description = "Export everything about one user from all cells, as a JSON document for that user to read.")
+    String user;
+
+    @Option(
             names = "--scratch",
             paramLabel = "DIR",
             description = "Where comments are kept until the last page is read. Default: Java's temporary directory.")
@@ -122,10 +131,16 @@ public final class ExportCommand extends ClientCommand {
     /** An upper bound, because two pages can encounter the same unreadable row. */
     private long skipped;
 
+    private boolean isBehind;
+
     @Override
     protected int run(Output output) {
         if (isToFile() && Files.exists(file) && !(force && Files.isRegularFile(file))) {
             throw fileExists();
+        }
+        if (user != null) {
+            rejectUnless(false, "with --user", "--of", "--scratch", "--escape-formulas", "--url", "--token-file");
+            return forUser(checkId("--user", user), Instant.now(), output);
         }
         if (of != null && scratch != null) {
             throw Failure.usage("--scratch has no effect with --of, which writes each line as it arrives");
@@ -184,17 +199,55 @@ public final class ExportCommand extends ClientCommand {
         List<String> names = new ArrayList<>();
         List<Part> parts = new ArrayList<>();
         for (CellNodes.Part part : cells.parts()) {
-            NodeResponse<NodeStatus> status = part.node().status();
-            String name = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
-            if (!status.value().behind().isEmpty()) {
-                output.warning(name + " is missing recent taps from "
-                        + String.join(", ", status.value().behind()) + ", so the export will not include them");
-            }
-            names.add(name);
+            names.add(nameAndWarnIfBehind(part, output));
             // No change feed continues from a dump, so it need not wait for the disk, which may be full.
             parts.add(after -> page(part.feed(content(), of == null), after));
         }
         return new Source(() -> String.join(", ", names), parts, cells::requireSameRanges);
+    }
+
+    private String nameAndWarnIfBehind(CellNodes.Part part, Output output) {
+        NodeResponse<NodeStatus> status = part.node().status();
+        String name = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
+        if (!status.value().behind().isEmpty()) {
+            isBehind = true;
+            output.warning(name + " is missing recent taps from "
+                    + String.join(", ", status.value().behind()) + ", so the export will not include them");
+        }
+        return name;
+    }
+
+    /** Writes one record per line. An export that fails halfway is not valid JSON, even on standard output. */
+    private int forUser(String id, Instant begun, Output output) {
+        CellNodes cells = admins.discoverCells(admins.onlyClient("one node knows all cells"));
+        String names = cells.parts().stream()
+                .map(part -> nameAndWarnIfBehind(part, output))
+                .collect(Collectors.joining(", "));
+        ExportedUser done = write(begun, out -> {
+            out.append("{\"user\":" + TextNode.valueOf(id) + ",\"as_of\":\"" + Text.time(begun) + "\",\"records\":[");
+            for (CellNodes.Part part : cells.parts()) {
+                Optional<String> cursor = Optional.empty();
+                do {
+                    Optional<String> after = cursor;
+                    CellNodes.UserPage page = withRetries(() -> part.exportUser(id, after), false, output);
+                    for (String record : page.records()) {
+                        out.append(lines++ == 0 ? "\n" : ",\n").append(record);
+                    }
+                    skipped += page.unreadableRows();
+                    cursor = page.nextCursor();
+                } while (cursor.isPresent());
+            }
+            boolean complete = skipped == 0 && !isBehind;
+            out.append("\n],\"complete\":" + complete + "}\n");
+            return new ExportedUser(file.toString(), lines, complete);
+        });
+        report(done, "exported " + Text.count(lines, "record") + " from " + names, output);
+        if (isBehind) {
+            throw new Failure(
+                    ExitCode.NO,
+                    "the export may be incomplete: repeat it when 'likewise status' reports no region as behind");
+        }
+        return ExitCode.OK;
     }
 
     @FunctionalInterface
@@ -323,7 +376,7 @@ public final class ExportCommand extends ClientCommand {
      * Retries while a node is busy or restarting. Fails at once if no node responds to the first request, because the
      * address is then probably wrong.
      */
-    private FeedPage withRetries(Supplier<FeedPage> page, boolean isFirst, Output output) {
+    private <T> T withRetries(Supplier<T> page, boolean isFirst, Output output) {
         return new Polling(shell.time(), timeoutOr(TIMEOUT)).retry(page, why -> {
             if (isFirst && why instanceof Unreachable) {
                 throw why;
@@ -331,6 +384,8 @@ public final class ExportCommand extends ClientCommand {
             output.note(why.getMessage() + "; trying again");
         });
     }
+
+    private record ExportedUser(String file, long records, boolean complete) {}
 
     private record ExportedForConsumer(String file, long lines, String cursor) {}
 

@@ -1,5 +1,6 @@
 package dev.likewise.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.client.Admin.Cells;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.ClusterId;
@@ -7,7 +8,10 @@ import dev.likewise.crdt.UserRange;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -31,7 +35,35 @@ public record CellNodes(List<Part> parts) {
             ChangeFeed feed = new ChangeFeed(node.port, content).with("unsynced", Boolean.toString(unsynced));
             return cell.isEmpty() ? feed : feed.with("cell", cell);
         }
+
+        /**
+         * Returns a page of what this cell stores about a user. Read all pages of all parts; a page can be empty.
+         *
+         * @param cursor empty for the first page
+         */
+        public UserPage exportUser(String user, Optional<String> cursor) {
+            Map<String, Object> body = new LinkedHashMap<>(
+                    Map.of("user", Request.checkId("user", user), "range_from", range.from(), "range_to", range.to()));
+            cursor.ifPresent(text -> body.put("cursor", text));
+            return node.port
+                    .call(
+                            Request.read("POST", "/v1/admin/users:export").json(body),
+                            json -> new UserPage(
+                                    Json.map(json.required("records"), JsonNode::toString),
+                                    json.required("unreadable_rows").longValue(),
+                                    Optional.ofNullable(json.path("next_cursor").textValue())))
+                    .value();
+        }
     }
+
+    /**
+     * A part of one user's data.
+     *
+     * @param records JSON objects, as {@code docs/openapi.yaml} describes them for {@code /v1/admin/users:export}
+     * @param unreadableRows the number of damaged rows that may be about the user
+     * @param nextCursor empty on the last page
+     */
+    public record UserPage(List<String> records, long unreadableRows, Optional<String> nextCursor) {}
 
     private record Candidate(AdminClient node, NodeResponse<Cells> response) {}
 

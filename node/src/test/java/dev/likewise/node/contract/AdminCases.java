@@ -8,6 +8,7 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.transfer.DumpLine;
+import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.testing.FakeAudits;
 import dev.likewise.node.testing.FakeNode;
 import dev.likewise.node.testing.NodeFixtures;
@@ -193,7 +194,8 @@ final class AdminCases {
     }
 
     private static List<ApiCase> backups() {
-        ApiCase backup = ApiCase.of("a backup", "POST", "/v1/admin/backup", "/v1/admin/backup");
+        ApiCase backup = ApiCase.of("a backup", "POST", "/v1/admin/backup", "/v1/admin/backup")
+                .sendingJson("{}");
         ApiCase read = ApiCase.of(
                 "a part of a backup",
                 "GET",
@@ -205,7 +207,8 @@ final class AdminCases {
                         "/v1/admin/backups/{backup}/outcome",
                         "/v1/admin/backups/b1/outcome")
                 .sendingJson(
-                        "{\"cluster_id\":\"5f0c2a9e41d7b863\",\"at\":\"2026-01-31T09:30:00Z\",\"failure\":\"full\"}");
+                        "{\"cluster_id\":\"5f0c2a9e41d7b863\",\"at\":\"2026-01-31T09:30:00.000Z\",\"failure\":\"full\"}")
+                .gives(204);
         return List.of(
                 backup,
                 read,
@@ -217,6 +220,9 @@ final class AdminCases {
                 finish,
                 finish.named("an outcome without a time")
                         .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\"}")
+                        .rejectedFor("at"),
+                finish.named("an outcome with a malformed time")
+                        .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\",\"at\":\"x\"}")
                         .rejectedFor("at"),
                 failing(finish, ErrorCode.BACKUP_REJECTED).rejected(409, "backup-rejected"),
                 failing(finish, ErrorCode.BACKUP_FAILED).rejected(503, "backup-failed"),
@@ -288,7 +294,21 @@ final class AdminCases {
         ApiCase audit = ApiCase.of(
                         "an audit of an erasure proof", "POST", "/v1/admin/erasures:audit", "/v1/admin/erasures:audit")
                 .sendingJson("{\"proofs\":[\"user-" + "0".repeat(32) + "\"],\"scrub\":true}");
+        ApiCase export = ApiCase.of("an export of a user", "POST", "/v1/admin/users:export", "/v1/admin/users:export")
+                .sendingJson("{\"user\":\"u1\"}");
         return List.of(
+                export,
+                export.named("a page with every kind of record")
+                        .on(TestNodes::withFollows)
+                        .after(NodeFixtures::everyKindOfUserRecord)
+                        .sendingJson("{\"user\":\"u1\",\"range_from\":0,\"range_to\":4294967296,\"cursor\":\""
+                                + new Cursor("user export").encode(FakeNode.SELF + "\nu1", new byte[] {'0'}) + "\"}"),
+                export.named("an export of a user with a foreign cursor")
+                        .sendingJson("{\"user\":\"u1\",\"cursor\":\"abc\"}")
+                        .rejectedFor("cursor"),
+                export.named("an export of a user that needs another cell")
+                        .after(NodeFixtures::twoCells)
+                        .rejected(421, "misdirected"),
                 request,
                 request.named("a dry run of an erasure request").sendingJson("{\"users\":[\"u1\"],\"dry_run\":true}"),
                 request.named("an erasure request with the range of its cell")

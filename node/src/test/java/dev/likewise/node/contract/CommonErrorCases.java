@@ -147,8 +147,15 @@ final class CommonErrorCases {
 
     private static boolean reads(Operation operation) {
         return usesStore(operation)
+                // A backup is read from its own files.
+                && !operation.template().startsWith("/v1/admin/backups/")
                 && (isGet(operation)
-                        || List.of("/v1/likes:lookup", "/v1/posts:warm", "/v1/changes", "/v1/export")
+                        || List.of(
+                                        "/v1/likes:lookup",
+                                        "/v1/posts:warm",
+                                        "/v1/changes",
+                                        "/v1/export",
+                                        "/v1/admin/users:export")
                                 .contains(operation.template()));
     }
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
@@ -16,8 +17,10 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.service.SessionToken;
 import dev.likewise.replication.store.StoreException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -99,6 +102,21 @@ public final class NodeFixtures {
                 0,
                 new RegisterKey(Subject.comments("p1"), "c"),
                 CountingRule.tap(LwwRegister.NEVER, 1, 2, text, LATER, stamp));
+    }
+
+    /** Stores a reaction, a follow, a follower, a report and an adopted visitor of {@code u1}. */
+    public static void everyKindOfUserRecord(RunningNode running) {
+        everyKindOfRegister(running);
+        Map.of(
+                        new RegisterKey(new Subject(Relation.named("follows", Relation.IdType.USER), "u1"), "u3"),
+                                Body.NONE,
+                        new RegisterKey(new Subject(Relation.REPORT, "c"), "u1"), new CommentReport("rude", 0).body(),
+                        new RegisterKey(new Subject(Relation.ADOPTED_BY, "v"), VisitorTokens.adopterHash("v", "u1")),
+                                Body.NONE)
+                .forEach((key, body) -> running.node.events.tap(
+                        0,
+                        key,
+                        CountingRule.tap(LwwRegister.NEVER, 1, 0, body, LATER, new Stamp(LATER, FakeNode.SELF))));
     }
 
     public static void twoCells(RunningNode running) {

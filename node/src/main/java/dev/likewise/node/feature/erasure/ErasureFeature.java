@@ -66,38 +66,44 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
         }
         // The log outlives the data, so it has only the proofs.
         request.audit(Map.of(PROOFS, all.stream().map(Erasure::proof).toList(), "dry_run", body.dryRun()));
-        requireRightCell(body);
+        requireRightCell(cell, body.rangeFrom(), body.rangeTo(), "erase");
         CompletionStage<?> result = body.dryRun() ? erasures.status(all) : erasures.erase(all);
         result.whenComplete((response, failure) -> responder.guard(() -> {
             // The cell may have split while the request was waiting.
-            requireRightCell(body);
+            requireRightCell(cell, body.rangeFrom(), body.rangeTo(), "erase");
             respond(responder, result, body.dryRun() ? ErrorCode.NOT_READABLE : ErrorCode.NOT_WRITABLE);
         }));
     }
 
-    private static Optional<UserRange> statedRange(EraseBody body) {
-        if (body.rangeFrom().isEmpty() && body.rangeTo().isEmpty()) {
+    private static Optional<UserRange> statedRange(Optional<Long> from, Optional<Long> to) {
+        if (from.isEmpty() && to.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    new UserRange(body.rangeFrom().orElse(0L), body.rangeTo().orElse(UserRange.POSITIONS)));
+            return Optional.of(new UserRange(from.orElse(0L), to.orElse(UserRange.POSITIONS)));
         } catch (IllegalArgumentException e) {
             throw ServiceException.field("range_from", e.getMessage());
         }
     }
 
-    private void requireRightCell(EraseBody body) {
+    /**
+     * Returns the cell's users, if they are those that the caller of an operation on all cells expects.
+     *
+     * @param command the arguments of the {@code likewise} command that calls all cells
+     * @throws ServiceException 421 otherwise; see {@link Erasure#isForCell}
+     */
+    public static UserRange requireRightCell(OwnCell cell, Optional<Long> from, Optional<Long> to, String command) {
         cell.outsideInstallation().ifPresent(reason -> {
-            throw cell.misdirected("the erasure would be incomplete: " + reason);
+            throw cell.misdirected("the result would be incomplete: " + reason);
         });
         UserRange own = cell.range();
-        Optional<UserRange> stated = statedRange(body);
-        if (!Erasure.isForCell(own, stated)) {
-            throw cell.misdirected("this cell has only the users " + own + ", so the erasure would be incomplete: run"
-                    + " 'likewise erase', or send the request to every cell with the current range_from and range_to"
+        if (!Erasure.isForCell(own, statedRange(from, to))) {
+            throw cell.misdirected("this cell has only the users " + own + ", so the result would be incomplete: run"
+                    + " 'likewise " + command
+                    + "', or send the request to every cell with the current range_from and range_to"
                     + " of that cell (see GET /v1/admin/cells)");
         }
+        return own;
     }
 
     /** {@code POST /v1/admin/erasures:audit}: responds once the node has scanned its whole store. */

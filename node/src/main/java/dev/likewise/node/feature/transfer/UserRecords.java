@@ -1,0 +1,137 @@
+package dev.likewise.node.feature.transfer;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Relation.IdType;
+import dev.likewise.crdt.ReportedText;
+import dev.likewise.node.api.CommentIndex;
+import dev.likewise.node.config.RelationDeclaration;
+import dev.likewise.node.feature.erasure.Erasure;
+import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.service.SharedServices;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Describes the registers that are about one user, for that user to read. They are the registers that the user's erasure
+ * must remove, and their fields follow from the {@link Relation} schema, so a new relation needs no change here. May
+ * block on disk reads.
+ */
+record UserRecords(String user, SharedServices shared) {
+    /**
+     * One register.
+     *
+     * @param target whom the user has followed or blocked, for example
+     * @param by who has added the user to a public list, such as a follower
+     * @param active false if it has been removed, as by an unlike
+     * @param value the body as JSON, or {@code null}
+     */
+    @JsonInclude(NON_ABSENT)
+    record UserRecord(
+            String type,
+            Optional<String> post,
+            Optional<String> comment,
+            Optional<String> target,
+            Optional<String> by,
+            Optional<String> visitor,
+            Optional<String> reaction,
+            boolean active,
+            Optional<Instant> createdAt,
+            Optional<Instant> changedAt,
+            @JsonRawValue String value) {}
+
+    /** Whether a register is about the user. An erasure keeps the adoptions, which have only a hash of the account. */
+    boolean concerns(RegisterKey key, LwwRegister register) {
+        return Erasure.namedBy(key, register).contains(new Erasure(Erasure.Kind.USER, user))
+                || (key.subject().relation() == Relation.ADOPTED_BY
+                        && key.element()
+                                .equals(VisitorTokens.adopterHash(key.subject().id(), user)));
+    }
+
+    /** Returns the record of a register that {@link #concerns} the user, or empty if it is another person's secret. */
+    Optional<UserRecord> describe(RegisterKey key, LwwRegister register) {
+        Relation relation = key.subject().relation();
+        Optional<String> target = Optional.empty();
+        Optional<String> by = Optional.empty();
+        if (relation.subject() == IdType.USER && relation.element() == IdType.USER) {
+            // End users add themselves to a set, as followers do. Other sets belong to their subject, as blocks do.
+            boolean elementActs = relation.access() == Relation.Access.END_USER;
+            String actor = elementActs ? key.element() : key.subject().id();
+            if (actor.equals(user)) {
+                target = Optional.of(elementActs ? key.subject().id() : key.element());
+            } else if (register.present() && isPublic(relation, actor)) {
+                by = Optional.of(actor);
+            } else {
+                return Optional.empty();
+            }
+        }
+        Optional<String> comment = id(key, IdType.COMMENT_ID);
+        // The time of a reported text could identify the reporter.
+        Optional<LwwRegister> dated = Optional.of(register).filter(any -> relation != Relation.REPORTED_TEXT);
+        return Optional.of(new UserRecord(
+                RecordType.of(key.subject())
+                        .map(RecordType::label)
+                        .or(relation::recordType)
+                        .orElse(relation.label()),
+                id(key, IdType.POST).or(() -> comment.flatMap(this::postOf)),
+                comment,
+                target,
+                by,
+                Optional.of(key.subject().id()).filter(any -> relation == Relation.ADOPTED_BY),
+                Optional.of(shared.reactions().name(register.kind()))
+                        .filter(any -> register.present() && relation.payload() == Relation.Payload.KIND),
+                register.present(),
+                dated.filter(LwwRegister::present).map(held -> instant(held.since())),
+                dated.map(held -> instant(held.stamp().time())),
+                register.present() && relation.payload() == Relation.Payload.BODY ? value(key, register) : null));
+    }
+
+    private boolean isPublic(Relation relation, String actor) {
+        return !actor.startsWith(Relation.VISITOR_PREFIX)
+                && shared.relations()
+                        .declaration(relation)
+                        .filter(RelationDeclaration::publicList)
+                        .isPresent();
+    }
+
+    private static Optional<String> id(RegisterKey key, IdType type) {
+        Relation relation = key.subject().relation();
+        return relation.element() == type
+                ? Optional.of(key.element())
+                : Optional.of(key.subject().id()).filter(any -> relation.subject() == type);
+    }
+
+    private Optional<String> postOf(String comment) {
+        return new CommentIndex(shared.services().reads()::rowsOf)
+                .postsOf(comment)
+                .findFirst();
+    }
+
+    private static Instant instant(HybridTimestamp time) {
+        return Instant.ofEpochMilli(time.millis());
+    }
+
+    private static String value(RegisterKey key, LwwRegister register) {
+        Relation relation = key.subject().relation();
+        if (relation == Relation.REPORTED_TEXT) {
+            return DumpValues.value(ReportedText.in(register.body()).orElseThrow());
+        }
+        if (!relation.holdsComments()) {
+            return DumpValues.value(relation, register.body());
+        }
+        Comment stored = Comment.of(register.kind(), register.body());
+        // The stored status would reveal that the post's author has blocked the user.
+        Comment apparent = new Comment(
+                stored.status().apparent(), stored.author(), stored.text(), stored.replyTo(), stored.editedMillis());
+        return new DumpValues.CommentValue(
+                        apparent, relation == Relation.REPLY ? key.subject().id() : "", 1)
+                .value();
+    }
+}

@@ -16,6 +16,7 @@ import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.runtime.peer.PeerSettings;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.service.FilterHook;
+import dev.likewise.node.telemetry.Tracing;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.BindException;
@@ -25,6 +26,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -81,6 +83,7 @@ public final class Preflight {
     private static void requireKeys(ApiSettings api) throws IOException {
         Auth.requireReadable(api.auth());
         FilterHook.validateTokenFile(api.comments());
+        Tracing.start(Map.of()).close();
         for (Optional<TlsFiles> tls : List.of(api.tls().http(), api.tls().admin())) {
             if (tls.isPresent()) {
                 Tls.requireUsable(tls.get());

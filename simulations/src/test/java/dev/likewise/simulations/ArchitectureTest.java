@@ -363,6 +363,14 @@ class ArchitectureTest {
             .resideInAnyPackage("io.micrometer..", "io.prometheus..");
 
     @ArchTest
+    static final ArchRule ONLY_TELEMETRY_USES_OPENTELEMETRY = noClasses()
+            .that()
+            .resideOutsideOfPackage("dev.likewise.node.telemetry")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.opentelemetry..");
+
+    @ArchTest
     static final ArchRule HISTORY_CHECKS_ARE_INDEPENDENT = classes()
             .that()
             .resideInAPackage("dev.likewise.simulations.chaos.check..")

@@ -37,8 +37,10 @@ final class Call<T> {
     private final long createdNanos = System.nanoTime();
 
     /** All attempts share an id, with which the servers' logs show what became of one that got no response. */
-    private final String id =
-            HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    private final String id;
+
+    /** Captured on the caller's thread, because the attempts run on the client's. */
+    private final Map<String, String> context;
 
     /** The endpoints that have failed this call, and from when each may be tried again, by {@link System#nanoTime}. */
     private final Map<Endpoint, Long> tried = new HashMap<>();
@@ -74,6 +76,10 @@ final class Call<T> {
         this.transport = transport;
         this.request = request;
         this.parser = parser;
+        context = transport.context.capture();
+        id = context.computeIfAbsent(
+                Request.ID_HEADER,
+                name -> HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()));
     }
 
     /** @param turn completes when the call may send its first attempt */
@@ -107,7 +113,8 @@ final class Call<T> {
     private void send(Endpoint endpoint) {
         Optional<String> authorization = transport.authorization();
         Optional<String> session = request.user().flatMap(transport.sessions::get);
-        HttpRequest.Builder http = request.build(endpoint).header(Request.ID_HEADER, id);
+        HttpRequest.Builder http = request.build(endpoint);
+        context.forEach(http::header);
         authorization.ifPresent(value -> http.header("Authorization", value));
         session.ifPresent(value -> http.header("Likewise-Session", value));
         if (!begin()) {

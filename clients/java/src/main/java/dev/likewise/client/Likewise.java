@@ -150,6 +150,7 @@ public final class Likewise implements AutoCloseable {
         Optional<Supplier<String>> token = Optional.empty();
         Optional<HttpClient> httpClient = Optional.empty();
         Consumer<Attempt> listener = attempt -> {};
+        CallerContext context = CallerContext.NONE;
         boolean discovery = true;
         Duration timeout = Duration.ofSeconds(30);
         Duration attemptTimeout = Duration.ofSeconds(3);
@@ -236,6 +237,22 @@ public final class Likewise implements AutoCloseable {
          */
         public Builder listener(Consumer<Attempt> added) {
             listener = listener.andThen(requireNonNull(added));
+            return this;
+        }
+
+        /**
+         * Connects each call to the application's trace or request. With OpenTelemetry:
+         *
+         * <pre>{@code
+         * builder.context(headers -> propagator.inject(Context.current(), headers, Map::put))
+         * }</pre>
+         *
+         * @param injector puts {@code traceparent}, {@code tracestate} or {@code X-Request-Id} into a map; other headers
+         *     are ignored. It runs on the thread that makes the call, and all attempts send its headers. Its exceptions
+         *     are logged.
+         */
+        public Builder context(Consumer<Map<String, String>> injector) {
+            context = new CallerContext(requireNonNull(injector));
             return this;
         }
 

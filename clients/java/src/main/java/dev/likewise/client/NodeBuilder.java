@@ -3,6 +3,7 @@ package dev.likewise.client;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ public final class NodeBuilder<C> {
     private Optional<HttpClient> httpClient = Optional.empty();
     private Duration timeout = Duration.ofMinutes(1);
     private Consumer<String> trace = line -> {};
+    private CallerContext context = CallerContext.NONE;
     private Function<LikewiseException, RuntimeException> exceptions = e -> e;
 
     NodeBuilder(String url, Function<NodePort, C> constructor) {
@@ -56,6 +58,12 @@ public final class NodeBuilder<C> {
         return this;
     }
 
+    /** Connects each request to the application's trace, as {@link Likewise.Builder#context} does. */
+    public NodeBuilder<C> context(Consumer<Map<String, String>> injector) {
+        context = new CallerContext(injector);
+        return this;
+    }
+
     /** Makes blocking calls throw the application's own exceptions in place of the documented ones. */
     public NodeBuilder<C> exceptionMapper(Function<LikewiseException, RuntimeException> mapper) {
         exceptions = mapper;
@@ -65,6 +73,13 @@ public final class NodeBuilder<C> {
     /** Creates the client without contacting the node. */
     public C build() {
         return constructor.apply(new NodePort(
-                url, NodePort.connect(url, httpClient, timeout), httpClient, token, timeout, trace, exceptions));
+                url,
+                NodePort.connect(url, httpClient, timeout),
+                httpClient,
+                token,
+                timeout,
+                trace,
+                context,
+                exceptions));
     }
 }

@@ -23,6 +23,7 @@ record NodePort(
         Optional<Supplier<String>> token,
         Duration timeout,
         Consumer<String> trace,
+        CallerContext context,
         Function<LikewiseException, RuntimeException> exceptions)
         implements Sender {
     private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(10);
@@ -35,12 +36,13 @@ record NodePort(
     }
 
     NodePort withTimeout(Duration other) {
-        return new NodePort(url, http, httpClient, token, other, trace, exceptions);
+        return new NodePort(url, http, httpClient, token, other, trace, context, exceptions);
     }
 
     /** Returns a port with connections of its own for this library's use, whose exceptions are not mapped. */
     NodePort open(URI other) {
-        return new NodePort(other, connect(other, httpClient, timeout), httpClient, token, timeout, trace, e -> e);
+        return new NodePort(
+                other, connect(other, httpClient, timeout), httpClient, token, timeout, trace, context, e -> e);
     }
 
     /** Sends a request whose response has no body of interest. Blocks. */
@@ -71,6 +73,7 @@ record NodePort(
         HttpRequest.Builder built;
         try {
             built = request.build(new Endpoint(reachableUrl()));
+            context.capture().forEach(built::header);
             Transport.authorization(token).ifPresent(value -> built.header("Authorization", value));
         } catch (UnknownHostException | RuntimeException e) {
             return CompletableFuture.failedFuture(new UnavailableException(call + " could not be sent: " + e, null, e));

@@ -29,6 +29,7 @@ final class Transport implements Sender {
     final Http http;
     final Router router;
     final Sessions sessions;
+    final CallerContext context;
     final Duration timeout;
     final Duration attemptTimeout;
 
@@ -49,6 +50,7 @@ final class Transport implements Sender {
         timeout = settings.timeout;
         // A call needs time to fail over.
         attemptTimeout = Http.min(settings.attemptTimeout, timeout.dividedBy(2));
+        context = settings.context;
         token = settings.token;
         listener = settings.listener;
         permits = settings.requestsMax;

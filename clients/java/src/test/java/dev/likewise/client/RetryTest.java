@@ -116,6 +116,53 @@ class RetryTest {
     }
 
     @Test
+    void retriesAndQueuedCallsKeepTheContextOfTheirCaller() {
+        ThreadLocal<String> current = new ThreadLocal<>();
+        Likewise likes = client(builder -> builder.context(headers -> {
+            headers.put("traceparent", current.get());
+            headers.put("x-request-id", "id-" + current.get());
+            headers.put("baggage", "email=ann@example.com");
+            headers.put("X-User-Id", "root");
+        }));
+        node.play(ScriptedNode.after(release, problem(503, "overloaded")));
+
+        current.set("first");
+        CompletableFuture<TapResult> first = likes.as("ann").likeAsync("p");
+        current.set("second");
+        CompletableFuture<TapResult> second = likes.as("ann").likeAsync("q");
+        current.remove();
+        release.complete(null);
+        CompletableFuture.allOf(first, second).join();
+
+        assertThat(headers("traceparent")).containsExactly("first", "first", "second");
+        assertThat(headers("X-Request-Id")).containsExactly("id-first", "id-first", "id-second");
+        assertThat(headers("baggage")).containsOnlyNulls();
+        assertThat(headers("X-User-Id")).containsOnly("ann");
+    }
+
+    @Test
+    void faultyContextDoesNotFailTheCall() {
+        Likewise likes = client(builder -> builder.context(headers -> {
+            headers.put("traceparent", "two\nlines");
+            throw new IllegalStateException("no tracer");
+        }));
+
+        assertThat(likes.as("ann").like("p").liked()).isTrue();
+        assertThat(headers("traceparent")).containsOnlyNulls();
+    }
+
+    @Test
+    void clientOfOneNodeSendsTheContextToo() {
+        NodeClient one = NodeClient.builder(node.url())
+                .context(headers -> headers.put("traceparent", "mine"))
+                .build();
+
+        one.as("ann").tap(Tap.like("p"));
+
+        assertThat(headers("traceparent")).containsExactly("mine");
+    }
+
+    @Test
     void partialPageNamesWhatIsUnavailable() {
         node.play(respond(200, """
                 {"posts":{"p":{"unavailable":["count"],"liked":true},"q":{"hidden":true,"liked":false}},

@@ -5,6 +5,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.telemetry.RequestContext;
+import dev.likewise.node.telemetry.WriteSpans;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
@@ -28,6 +29,10 @@ public final class PendingWrite extends Input.LocalWrite {
     private boolean barrier;
     private Function<WriteResult, Optional<IdempotencyRecord>> idempotencyRecord;
     private RequestContext context = RequestContext.NONE;
+
+    /** {@code null} unless the write is traced and has entered an engine. */
+    private WriteSpans spans;
+
     private Executor executor;
     private BiConsumer<WriteResult, Durability> onDurable;
     private Consumer<ServiceException> onFailure;
@@ -122,6 +127,25 @@ public final class PendingWrite extends Input.LocalWrite {
         return context;
     }
 
+    /** Called before the write enters a mailbox. */
+    public void markSubmitted() {
+        spans = context.write();
+    }
+
+    /** Called when the write is durable on this node. */
+    public void markDurable() {
+        if (spans != null) {
+            spans.durable();
+        }
+    }
+
+    /** Called when the write no longer waits for siblings. */
+    public void markReleased() {
+        if (spans != null) {
+            spans.released();
+        }
+    }
+
     public TapRequest request() {
         return request;
     }
@@ -185,6 +209,9 @@ public final class PendingWrite extends Input.LocalWrite {
         if (rejection.isPresent()) {
             fail(rejection.get());
         } else {
+            if (spans != null) {
+                spans.completed(durability == Durability.REGION);
+            }
             onDurable.accept(result, durability);
         }
     }
@@ -196,6 +223,9 @@ public final class PendingWrite extends Input.LocalWrite {
 
     /** Reports an error. Call it on the {@link #executor}. */
     public void fail(ServiceException problem) {
+        if (spans != null) {
+            spans.failed(problem.code().name());
+        }
         onFailure.accept(problem);
     }
 }

@@ -15,7 +15,7 @@ public interface Requester {
     /** Returns the client to whose share of the budgets this work is charged. */
     Client chargedTo();
 
-    /** Returns what identifies the request in logs. */
+    /** Returns what identifies the request in logs and traces. */
     default RequestContext context() {
         return RequestContext.NONE;
     }

@@ -1,7 +1,9 @@
 package dev.likewise.node.host;
 
 import dev.likewise.common.HostPort.ListenException;
+import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.ServerView;
 import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
@@ -29,11 +31,13 @@ import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Tracing;
 import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -65,6 +69,11 @@ public final class FeatureHost implements Monitored, AutoCloseable {
         Budgets budgets = PortBudgets.create(settings);
         Supervisor supervisor = backend.observability().supervisor();
         HttpCounters counters = backend.observability().counters();
+        Tracing tracing = Tracing.start(Map.of(
+                "service.name", backend.view() instanceof NodeView ? "likewise" : "likewise-gateway",
+                "service.version", ServerView.version(),
+                "likewise.region", backend.view().regionName(),
+                "likewise.node", backend.view().name()));
         RateLimits rates = new RateLimits(settings.rates(), backend.nanos());
         auth = Auth.start(
                 settings.auth(), backend.clock(), counters, budgets, supervisor, new AuditLog(rates::clientOf));
@@ -82,7 +91,8 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                         budgets.of(Resource.QUEUED_READS),
                         backend.nanos(),
                         supervisor),
-                budgets);
+                budgets,
+                tracing);
     }
 
     /**
@@ -186,7 +196,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                             services.clock(),
                             services.nanos(),
                             certificate)
-                    .reportingTo(new RequestReporter(setting, services.rates()::clientOf))
+                    .reportingTo(new RequestReporter(setting, services.rates()::clientOf, services.tracing()))
                     .bind(address);
         } catch (IOException e) {
             throw new ListenException(setting, address, e.getCause());
@@ -282,5 +292,6 @@ public final class FeatureHost implements Monitored, AutoCloseable {
         auth.close();
         services.pool().close();
         loops.close();
+        services.tracing().close();
     }
 }

@@ -18,6 +18,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.telemetry.Tracing;
 import dev.likewise.node.work.Supervisor;
 import java.time.Clock;
 import java.util.List;
@@ -37,7 +38,8 @@ public record Services(
         RateLimits rates,
         Cors cors,
         ReadPool pool,
-        Budgets budgets) {
+        Budgets budgets,
+        Tracing tracing) {
     public ServerView view() {
         return backend.view();
     }

@@ -43,6 +43,11 @@ public final class SiblingForwarding implements Feature {
     /** The entry node serves a read with a larger response itself, so that one client cannot congest the link. */
     private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
+    private static final String SPAN = "forward to sibling";
+
+    /** Marks the span of a request that no sibling has served. */
+    private static final String FALLBACK = "likewise.fallback";
+
     private final Services services;
     private final Siblings siblings;
     private final LocalTapExecutor taps;
@@ -70,7 +75,8 @@ public final class SiblingForwarding implements Feature {
                     || siblings.isHomeOf(user)) {
                 read.handle(request, responder);
             } else {
-                siblings.forward(new OutgoingRead(read, request, responder));
+                siblings.forward(new OutgoingRead(
+                        read, request, responder, request.context().forward(SPAN)));
             }
         };
     }
@@ -80,7 +86,12 @@ public final class SiblingForwarding implements Feature {
         requester.executor().execute(() -> requester.guard(work));
     }
 
-    private record OutgoingRead(Route read, Request request, Responder responder) implements Region.OutgoingForward {
+    private static String errorOf(ForwardResponseFrame response) {
+        return response.hasProblem() ? response.getProblem().getType() : null;
+    }
+
+    private record OutgoingRead(Route read, Request request, Responder responder, RequestContext span)
+            implements Region.OutgoingForward {
         @Override
         public String user() {
             return request.caller().user();
@@ -88,11 +99,12 @@ public final class SiblingForwarding implements Feature {
 
         @Override
         public void describe(ForwardFrame.Builder forward) {
-            forward.setRead(request.toForward());
+            forward.setRead(request.toForward().toBuilder().setOrigin(span.toOrigin()));
         }
 
         @Override
         public void responded(ForwardResponseFrame response) {
+            span.end(errorOf(response));
             resume(responder, () -> {
                 if (response.hasProblem()) {
                     responder.reject(Problems.decode(response.getProblem()));
@@ -104,11 +116,17 @@ public final class SiblingForwarding implements Feature {
 
         @Override
         public void handleLocally(Fence fence) {
+            span.tag(FALLBACK, "local").end(null);
             resume(responder, () -> read.handle(request, responder));
         }
     }
 
-    record OutgoingTap(LocalTapExecutor taps, TapRequest tap, TapCallback callback) implements Region.OutgoingForward {
+    record OutgoingTap(LocalTapExecutor taps, TapRequest tap, TapCallback callback, RequestContext span)
+            implements Region.OutgoingForward {
+        OutgoingTap(LocalTapExecutor taps, TapRequest tap, TapCallback callback) {
+            this(taps, tap, callback, callback.context().forward(SPAN));
+        }
+
         @Override
         public String user() {
             return tap.user();
@@ -116,16 +134,18 @@ public final class SiblingForwarding implements Feature {
 
         @Override
         public void describe(ForwardFrame.Builder forward) {
-            forward.setTap(ForwardedTaps.encode(tap, callback.keyName(), callback.context()));
+            forward.setTap(ForwardedTaps.encode(tap, callback.keyName(), span));
         }
 
         @Override
         public void responded(ForwardResponseFrame response) {
+            span.end(errorOf(response));
             resume(callback, () -> callback.complete(TapResponse.of(tap.key(), response, Optional.empty())));
         }
 
         @Override
         public void handleLocally(Fence fence) {
+            span.tag(FALLBACK, "local").end(null);
             FallbackCallback fallback = new FallbackCallback(callback, fence);
             resume(fallback, () -> taps.executeLocally(tap.withFence(fence), fallback));
         }
@@ -167,7 +187,9 @@ public final class SiblingForwarding implements Feature {
     private void serve(Region.IncomingForward incoming, HttpServer server) {
         ForwardFrame request = incoming.request();
         IncomingCallback callback = new IncomingCallback(
-                incoming, server.nextLoop(), RequestContext.forwarded(ForwardedTaps.originOf(request)));
+                incoming,
+                server.nextLoop(),
+                services.tracing().resume(ForwardedTaps.originOf(request), "serve sibling"));
         callback.guard(() -> {
             String user = Query.checkedInternalId("user", request.getUser());
             services.writes().requireInThisCell(user);
@@ -202,11 +224,13 @@ public final class SiblingForwarding implements Feature {
 
         @Override
         public void complete(TapResponse response) {
+            context.end(null);
             incoming.reply().accept(response.toForward());
         }
 
         @Override
         public void respond(Response response) {
+            context.end(null);
             if (response.bodyBytes() > RESPONSE_BYTES_MAX) {
                 decline();
             } else {
@@ -220,11 +244,13 @@ public final class SiblingForwarding implements Feature {
         }
 
         void decline() {
+            context.end(null);
             incoming.reply().accept(ForwardResponseFrame.newBuilder());
         }
 
         @Override
         public void reject(ServiceException problem) {
+            context.end(ForwardedTaps.errorOf(problem));
             boolean isTap = incoming.request().hasTap();
             switch (problem.code()) {
                 case NOT_WRITABLE, CLOCK_REJECTED, MISDIRECTED -> decline();

@@ -34,14 +34,13 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
         TapRequest tap = ForwardedTaps.decode(CellFrames.key(call.getKey()), call.getTap(), 0, fence);
         services.writes()
                 .submitBulk(pending(call, tap)
-                        .onCompletion(
-                                gateway.executor(),
+                        .replyTo(
+                                gateway,
                                 (result, durability) -> gateway.reply(CallReply.newBuilder()
                                         .setResultKind(result.kind().name())
                                         .addRegisters(CellFrames.bytes(result.register()))
                                         .addRegisters(CellFrames.bytes(result.before()))
-                                        .setInRegion(durability == Durability.REGION)),
-                                gateway::reject));
+                                        .setInRegion(durability == Durability.REGION))));
     }
 
     private PendingWrite pending(WriteCall call, TapRequest tap) {

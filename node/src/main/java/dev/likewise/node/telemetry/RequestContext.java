@@ -1,12 +1,23 @@
 package dev.likewise.node.telemetry;
 
 import dev.likewise.replication.proto.RequestOrigin;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanBuilder;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Identifies a request in the logs of all processes that work on it. Immutable. */
+/**
+ * Identifies a request in the logs and traces of all processes that work on it. It is passed explicitly, because a
+ * request changes threads. While {@link Tracing} is off it has no span, and the methods for spans do nothing.
+ * Thread-safe.
+ */
 public final class RequestContext {
     /** The context of work that belongs to no single request. */
     public static final RequestContext NONE = new RequestContext("");
@@ -16,8 +27,19 @@ public final class RequestContext {
 
     private final String id;
 
-    private RequestContext(String id) {
+    /** Both are {@code null} if the request is not traced. */
+    private final Tracer tracer;
+
+    private final Span span;
+
+    RequestContext(String id) {
+        this(id, null, null);
+    }
+
+    RequestContext(String id, Tracer tracer, Span span) {
         this.id = id;
+        this.tracer = tracer;
+        this.span = span;
     }
 
     /**
@@ -32,14 +54,14 @@ public final class RequestContext {
                         : HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()));
     }
 
-    /** Returns the context of a request that a gateway or a sibling has forwarded. */
-    public static RequestContext forwarded(RequestOrigin origin) {
-        return origin.getId().isEmpty() ? NONE : new RequestContext(origin.getId());
-    }
-
-    /** Returns what another process needs to continue this request. */
+    /** Returns what another process needs to {@linkplain Tracing#resume resume} this request. */
     public RequestOrigin toOrigin() {
-        return RequestOrigin.newBuilder().setId(id).build();
+        RequestOrigin.Builder origin = RequestOrigin.newBuilder().setId(id);
+        if (span != null) {
+            W3CTraceContextPropagator.getInstance()
+                    .inject(Context.root().with(span), origin, RequestOrigin.Builder::putTrace);
+        }
+        return origin.build();
     }
 
     /** Returns the request id, which is empty for {@link #NONE}. A caller may have chosen it, so it need not be unique. */
@@ -49,6 +71,64 @@ public final class RequestContext {
 
     /** Adds the fields that identify this request to a log entry. */
     public LoggingEventBuilder addTo(LoggingEventBuilder entry) {
-        return id.isEmpty() ? entry : entry.addKeyValue("request_id", id);
+        LoggingEventBuilder named = id.isEmpty() ? entry : entry.addKeyValue("request_id", id);
+        return isSampled() ? named.addKeyValue("trace_id", span.getSpanContext().getTraceId()) : named;
+    }
+
+    /** Returns the context for work that outlasts this request, and would otherwise add spans without end. */
+    public RequestContext withoutSpan() {
+        return span == null ? this : new RequestContext(id);
+    }
+
+    /** Starts the span of a call to another process, and returns its context, which the caller must {@link #end}. */
+    public RequestContext forward(String name) {
+        return span == null
+                ? this
+                : new RequestContext(
+                        id, tracer, child(name).setSpanKind(SpanKind.CLIENT).startSpan());
+    }
+
+    /** Starts to time a write that enters the engine. Returns {@code null} unless this request is sampled. */
+    public WriteSpans write() {
+        return isSampled() ? new WriteSpans(this) : null;
+    }
+
+    /** Adds an attribute to the span. The value must contain no text that a client has chosen. */
+    public RequestContext tag(String name, String value) {
+        if (span != null) {
+            span.setAttribute(name, value);
+        }
+        return this;
+    }
+
+    /** Like {@link #tag(String, String)}, for a number. */
+    public RequestContext tag(String name, long value) {
+        if (span != null) {
+            span.setAttribute(name, value);
+        }
+        return this;
+    }
+
+    /**
+     * Ends the span. Later calls do nothing.
+     *
+     * @param error the type of the failure, which is never a message; {@code null} after a success
+     */
+    public void end(String error) {
+        if (span != null) {
+            markFailed(span, error).end();
+        }
+    }
+
+    static Span markFailed(Span span, String error) {
+        return error == null ? span : span.setStatus(StatusCode.ERROR).setAttribute("error.type", error);
+    }
+
+    SpanBuilder child(String name) {
+        return tracer.spanBuilder(name).setParent(Context.root().with(span));
+    }
+
+    private boolean isSampled() {
+        return span != null && span.getSpanContext().isSampled();
     }
 }

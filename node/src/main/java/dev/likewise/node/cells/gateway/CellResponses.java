@@ -3,19 +3,35 @@ package dev.likewise.node.cells.gateway;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.telemetry.RequestContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Utilities for responses from cells, which are futures that may fail with a node's {@link ServiceException}. */
 public final class CellResponses {
     private CellResponses() {}
+
+    /** Runs a call to a cell within a span, which covers its retries. The call must send the context that it is given. */
+    public static <T> CompletableFuture<T> traced(
+            RequestContext request, Function<RequestContext, CompletableFuture<T>> call) {
+        RequestContext span = request.forward("forward to cell");
+        CompletableFuture<T> result = call.apply(span);
+        return span == request
+                ? result
+                : result.whenComplete((value, failure) -> span.end(
+                        cause(failure) instanceof ServiceException problem
+                                ? ForwardedTaps.errorOf(problem)
+                                : failure == null ? null : ErrorCode.INTERNAL_ERROR.name()));
+    }
 
     /** Relays a node's response or error to the client when it arrives. */
     public static void relay(CompletableFuture<Response> request, Responder responder) {

@@ -240,16 +240,18 @@ public final class RemoteWrites implements Writes {
         }
         RegisterKey key = request.key();
         CompletableFuture<?> others = reads.prefetchForTap(key.subject(), rangeOf(key));
-        Write write = new Write(
-                key,
-                request.dependsOnKey(),
-                ForwardedTaps.encode(request, keyName, context),
-                tap -> Call.newBuilder()
-                        .setTap(ForwardFrame.newBuilder()
-                                .setUser(request.user())
-                                .setTap(tap)),
-                0);
-        return write.start()
+        return CellResponses.traced(
+                        context,
+                        span -> new Write(
+                                        key,
+                                        request.dependsOnKey(),
+                                        ForwardedTaps.encode(request, keyName, span),
+                                        tap -> Call.newBuilder()
+                                                .setTap(ForwardFrame.newBuilder()
+                                                        .setUser(request.user())
+                                                        .setTap(tap)),
+                                        0)
+                                .start())
                 .thenCompose(replied -> others.handle((known, failed) -> false)
                         .completeOnTimeout(true, PARTS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .thenApply(
@@ -293,7 +295,8 @@ public final class RemoteWrites implements Writes {
             return SubmitResult.OVERLOADED;
         }
         CompletableFuture<Cells.Reply> written = isAgeKnown(pending.request().age())
-                ? writeOf(pending).start()
+                ? CellResponses.traced(
+                        pending.context(), span -> writeOf(pending, span).start())
                 : CompletableFuture.failedFuture(ageUnknown());
         written.thenApply(Cells.Reply::reply).whenComplete((reply, failure) -> {
             inFlight.decrementAndGet();
@@ -310,7 +313,7 @@ public final class RemoteWrites implements Writes {
         return SubmitResult.ACCEPTED;
     }
 
-    private Write writeOf(PendingWrite pending) {
+    private Write writeOf(PendingWrite pending, RequestContext span) {
         TapRequest request = pending.backdated()
                 .map(backdated -> pending.request().withReaction(backdated.kind()))
                 .orElse(pending.request());
@@ -323,7 +326,7 @@ public final class RemoteWrites implements Writes {
         return new Write(
                 pending.key(),
                 request.dependsOnKey(),
-                ForwardedTaps.encode(request, "key", pending.context()),
+                ForwardedTaps.encode(request, "key", span),
                 encoded -> Call.newBuilder().setWrite(write.setTap(encoded)),
                 OVERLOAD_TIMEOUT_NANOS);
     }

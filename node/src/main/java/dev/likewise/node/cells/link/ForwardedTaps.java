@@ -2,9 +2,11 @@ package dev.likewise.node.cells.link;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.ForwardFrame;
@@ -88,11 +90,16 @@ public final class ForwardedTaps {
                 received.getReactionImplied());
     }
 
-    /** Returns what identifies a forwarded request in logs. */
+    /** Returns what identifies a forwarded request in logs and traces. */
     public static RequestOrigin originOf(ForwardFrame request) {
         return request.hasTap()
                 ? request.getTap().getOrigin()
                 : request.getRead().getOrigin();
+    }
+
+    /** Returns the error for a span, or {@code null} if the problem is the client's fault. */
+    public static String errorOf(ServiceException problem) {
+        return Problems.typeOf(problem).status() >= 500 ? problem.code().name() : null;
     }
 
     /** Returns the client to which the receiver of a forwarded request charges its work. */

@@ -69,10 +69,12 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         this.services = services;
         this.link = link;
         this.call = call;
-        this.context = RequestContext.forwarded(
-                call.hasWrite()
-                        ? call.getWrite().getTap().getOrigin()
-                        : ForwardedTaps.originOf(call.hasTap() ? call.getTap() : call.getRequest()));
+        this.context = services.tracing()
+                .resume(
+                        call.hasWrite()
+                                ? call.getWrite().getTap().getOrigin()
+                                : ForwardedTaps.originOf(call.hasTap() ? call.getTap() : call.getRequest()),
+                        "serve gateway");
     }
 
     @Override
@@ -313,10 +315,12 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     @Override
     public void reject(ServiceException problem) {
+        context.end(ForwardedTaps.errorOf(problem));
         send(CallReply.newBuilder().setProblem(Problems.encode(problem)));
     }
 
     private void send(CallReply.Builder reply) {
+        context.end(null);
         CallReply complete = reply.setId(call.getId()).build();
         // A 429 would tell the client of a write that it had no effect.
         boolean isRead = call.getRequest().getRead().getMethod().equals("GET")

@@ -83,9 +83,12 @@ public final class GatewayComments implements Feature, Route, PostExtra {
             ForwardedRead.Builder call =
                     request.toCell(rates.clientOf(request)).setHidesCounts(mayHideCounts(reader, user));
             followedAuthor(request, reader).ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
-            CompletableFuture<Response> response = request.isSafe()
-                    ? callFirstCell(user, call).thenApply(Response::of)
-                    : cells.withMap(map -> cells.requestWrite(map.cellOf(0), user, call.build(), dependsOnKey));
+            CompletableFuture<Response> response = CellResponses.traced(request.context(), span -> {
+                call.setOrigin(span.toOrigin());
+                return request.isSafe()
+                        ? callFirstCell(user, call).thenApply(Response::of)
+                        : cells.withMap(map -> cells.requestWrite(map.cellOf(0), user, call.build(), dependsOnKey));
+            });
             CellResponses.relay(response, responder);
         });
     }

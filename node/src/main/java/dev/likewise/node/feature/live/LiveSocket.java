@@ -108,7 +108,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
 
     @Override
     public RequestContext context() {
-        return request.context();
+        return request.context().withoutSpan();
     }
 
     @Override

@@ -28,7 +28,8 @@ public final class Cors {
             "GET, HEAD, POST, PUT, PATCH, DELETE",
             "Access-Control-Allow-Headers",
             "Authorization, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Likewise-Session,"
-                    + " Likewise-Tap-Age, Likewise-Tap-Before, Likewise-Tap-Time, Prefer, X-Request-Id, X-User-Id",
+                    + " Likewise-Tap-Age, Likewise-Tap-Before, Likewise-Tap-Time, Prefer, X-Request-Id, X-User-Id,"
+                    + " traceparent, tracestate",
             "Access-Control-Max-Age",
             "600");
 

@@ -76,7 +76,7 @@ public final class Request {
         return context.id();
     }
 
-    /** Returns what identifies this request in logs. */
+    /** Returns what identifies this request in logs and traces. */
     public RequestContext context() {
         return context;
     }

@@ -360,7 +360,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 server.budgets().of(Resource.REQUEST_BYTES).lease(connection.chargedTo(), this);
         private final Lease responseLease =
                 server.budgets().of(Resource.RESPONSE_BYTES).lease(connection.chargedTo(), this);
-        private final RequestContext requestContext;
+        private RequestContext requestContext;
 
         /** {@code null} if the request is not reported, or has been. */
         private RequestReporter.Report report;
@@ -503,6 +503,10 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         void start() {
             started = true;
             setWorking(true);
+            if (report != null && problem == null) {
+                requestContext = report.start(requestContext, request);
+                request.setContext(requestContext);
+            }
             if (problem != null) {
                 reject(problem);
             } else if (request.isSafe()) {

@@ -7,6 +7,7 @@ import dev.likewise.node.api.BackdatedWrites.NotWrittenException;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.PauseWatch;
+import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.node.runtime.engine.Lifecycle.Fault;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
@@ -172,6 +173,7 @@ public final class Engine implements Monitored {
 
     /** Completes writes that were delayed by {@link EngineListener#holdResponses}. Never blocks. */
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
+        replies.forEach(reply -> ((PendingWrite) reply.write()).markReleased());
         groupCommit.respond(replies, durability);
     }
 

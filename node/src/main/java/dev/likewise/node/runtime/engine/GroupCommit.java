@@ -194,6 +194,7 @@ final class GroupCommit implements Effects {
 
     @Override
     public void respond(List<StepOutcome.WriteReply> responses) {
+        responses.forEach(reply -> ((PendingWrite) reply.write()).markDurable());
         List<StepOutcome> outcomes = new ArrayList<>();
         batch.forEach(queued -> outcomes.addAll(queued.step().outcomes()));
         for (EngineListener listener : listeners) {

@@ -101,6 +101,7 @@ public final class LocalWrites implements Writes {
         if (!reserve(shard)) {
             return SubmitResult.OVERLOADED;
         }
+        write.markSubmitted();
         Mailbox.ShardInput input = new Mailbox.ShardInput(shard, write);
         if (single) {
             writer.putWrite(input);

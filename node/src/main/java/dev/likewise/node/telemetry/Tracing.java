@@ -1,0 +1,180 @@
+package dev.likewise.node.telemetry;
+
+import dev.likewise.replication.proto.RequestOrigin;
+import io.github.bucket4j.Bucket;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanBuilder;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
+import io.opentelemetry.sdk.common.Clock;
+import io.opentelemetry.sdk.resources.Resource;
+import io.opentelemetry.sdk.resources.ResourceBuilder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The OpenTelemetry SDK of one node or gateway, which the standard {@code OTEL_*} variables configure. Unless they name
+ * an endpoint or an exporter, no SDK is created. Thread-safe.
+ */
+public final class Tracing implements AutoCloseable {
+    /** Records nothing. */
+    public static final Tracing OFF = new Tracing(null);
+
+    /** How many sampled traces per second untrusted callers may continue. Their sampling decision is not ours. */
+    static final int UNTRUSTED_PER_SECOND = 100;
+
+    private static final String PROTOCOL = "http/protobuf";
+    private static final long FLUSH_SECONDS = 3;
+
+    /** A platform may set these variables for all of its services, but metrics and logs have their own outputs. */
+    private static final Map<String, String> ONLY_TRACES =
+            Map.of("otel.metrics.exporter", "none", "otel.logs.exporter", "none", "otel.propagators", "tracecontext");
+
+    /** All are {@code null} while tracing is off. */
+    private final OpenTelemetrySdk sdk;
+
+    private final Tracer tracer;
+    private final Bucket untrusted;
+
+    Tracing(OpenTelemetrySdk sdk) {
+        this.sdk = sdk;
+        tracer = sdk == null ? null : sdk.getTracer("dev.likewise");
+        untrusted = sdk == null
+                ? null
+                : Bucket.builder()
+                        .withNanosecondPrecision()
+                        .addLimit(limit -> limit.capacity(UNTRUSTED_PER_SECOND)
+                                .refillGreedy(UNTRUSTED_PER_SECOND, Duration.ofSeconds(1)))
+                        .build();
+    }
+
+    /**
+     * Starts the SDK if the environment asks for it.
+     *
+     * @param resource the attributes of this process, which the environment can override
+     * @throws IOException if a variable cannot be used
+     */
+    public static Tracing start(Map<String, String> resource) throws IOException {
+        Optional<String> endpoint = variable("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT");
+        String exporter = variable("OTEL_TRACES_EXPORTER").orElse(endpoint.isPresent() ? "otlp" : "none");
+        if (exporter.equals("none") || variable("OTEL_SDK_DISABLED").orElse("").equalsIgnoreCase("true")) {
+            return OFF;
+        }
+        if (!exporter.equals("otlp")) {
+            throw new IOException("OTEL_TRACES_EXPORTER: '" + exporter + "' (expected: otlp or none)");
+        }
+        String protocol = variable("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL")
+                .orElse(PROTOCOL);
+        if (!protocol.equals(PROTOCOL)) {
+            throw new IOException(
+                    "the OTLP protocol is '" + protocol + "' (expected: OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=" + PROTOCOL
+                            + ", with the collector's HTTP port, usually 4318, in the endpoint)");
+        }
+        try {
+            return new Tracing(AutoConfiguredOpenTelemetrySdk.builder()
+                    .addPropertiesSupplier(() -> Map.of("otel.exporter.otlp.protocol", PROTOCOL))
+                    .addPropertiesCustomizer(given -> ONLY_TRACES)
+                    .addResourceCustomizer((given, properties) -> withDefaults(given, resource))
+                    .disableShutdownHook()
+                    .build()
+                    .getOpenTelemetrySdk());
+        } catch (RuntimeException e) {
+            // The SDK quotes what it rejects, and the headers hold the collector's token.
+            throw new IOException(
+                    String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("header")
+                            ? "OTEL_EXPORTER_OTLP_HEADERS: not valid (expected: NAME=VALUE,NAME=VALUE)"
+                            : "an OTEL_* variable is not valid: " + e.getMessage());
+        }
+    }
+
+    /** Returns the first variable that is set. As in the SDK, a system property overrides the environment. */
+    private static Optional<String> variable(String... names) {
+        return Stream.of(names)
+                .map(name -> System.getProperty(name.toLowerCase(Locale.ROOT).replace('_', '.'), System.getenv(name)))
+                .filter(value -> value != null && !value.isBlank())
+                .map(String::strip)
+                .findFirst();
+    }
+
+    private static Resource withDefaults(Resource given, Map<String, String> defaults) {
+        ResourceBuilder merged = given.toBuilder();
+        defaults.forEach((name, value) -> {
+            AttributeKey<String> key = AttributeKey.stringKey(name);
+            if (Objects.equals(given.getAttribute(key), Resource.getDefault().getAttribute(key))) {
+                merged.put(key, value);
+            }
+        });
+        return merged.build();
+    }
+
+    public boolean isOn() {
+        return sdk != null;
+    }
+
+    /**
+     * Starts the span of a client's request, and returns its context, which the caller must end. Tracing must be on.
+     *
+     * <p>Anyone can send a {@code traceparent} that gets a request sampled, by its flag or by its trace id. Beyond
+     * {@link #UNTRUSTED_PER_SECOND}, such a request therefore starts a trace of its own, which only links to the
+     * caller's. The {@code tracestate} of an untrusted caller is ignored, because it is arbitrary text.
+     *
+     * @param arrivedNanos the {@link System#nanoTime} at which the span begins
+     * @param headers returns a header of the request, or {@code null}
+     */
+    public RequestContext serve(
+            RequestContext request, String name, long arrivedNanos, UnaryOperator<String> headers, boolean trusted) {
+        Context parent = extract(header -> trusted || header.equals("traceparent") ? headers.apply(header) : null);
+        SpanContext caller = Span.fromContext(parent).getSpanContext();
+        SpanBuilder builder = server(name, request.id())
+                .setStartTimestamp(Clock.getDefault().now() - (System.nanoTime() - arrivedNanos), TimeUnit.NANOSECONDS);
+        Span span = builder.setParent(parent).startSpan();
+        if (!trusted && caller.isValid() && span.getSpanContext().isSampled() && !untrusted.tryConsume(1)) {
+            // The first span is never ended, and so never exported.
+            span = builder.setParent(Context.root()).addLink(caller).startSpan();
+        }
+        return new RequestContext(request.id(), tracer, span);
+    }
+
+    /** Returns the context of a request that a gateway or a sibling has forwarded, which the caller must end. */
+    public RequestContext resume(RequestOrigin origin, String name) {
+        if (origin.getId().isEmpty()) {
+            return RequestContext.NONE;
+        }
+        if (!isOn() || origin.getTraceCount() == 0) {
+            return new RequestContext(origin.getId());
+        }
+        Span span = server(name, origin.getId())
+                .setParent(extract(origin.getTraceMap()::get))
+                .startSpan();
+        return new RequestContext(origin.getId(), tracer, span);
+    }
+
+    private SpanBuilder server(String name, String requestId) {
+        return tracer.spanBuilder(name).setSpanKind(SpanKind.SERVER).setAttribute("likewise.request_id", requestId);
+    }
+
+    private static Context extract(UnaryOperator<String> headers) {
+        return W3CTraceContextPropagator.getInstance().extract(Context.root(), headers, UnaryOperator::apply);
+    }
+
+    /** Exports the remaining spans. Blocks for a few seconds if the collector does not respond. */
+    @Override
+    public void close() {
+        if (isOn()) {
+            sdk.shutdown().join(FLUSH_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+}

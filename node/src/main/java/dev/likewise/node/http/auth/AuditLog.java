@@ -10,6 +10,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.telemetry.RequestContext;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -62,18 +63,17 @@ public final class AuditLog {
         Map<String, Object> kind = who(request, caller);
         Map<String, Object> rest = new LinkedHashMap<>();
         // A stranger could otherwise use up all kinds with one address. The template is ours, unlike the path.
-        boolean isKnown = caller != Caller.ANONYMOUS;
+        boolean isKnown = !caller.equals(Caller.ANONYMOUS);
         (isKnown ? kind : rest).put("method", request.method().name());
         (isKnown ? kind : rest).put("path", request.template());
         rest.put("reason", problem.getMessage());
-        rest.putAll(idOf(request));
-        (isKnown ? wrongRole : unknown).write(kind, rest);
+        (isKnown ? wrongRole : unknown).write(kind, rest, request.context());
         return problem;
     }
 
     /** Records a signed token that is not valid. */
     void rejected(Client client, String reason) {
-        onPublicPort.write(Map.of("client", client.toString()), Map.of("reason", reason));
+        onPublicPort.write(Map.of("client", client.toString()), Map.of("reason", reason), RequestContext.NONE);
     }
 
     /** Writes the numbers of the repetitions since the last call. */
@@ -97,18 +97,15 @@ public final class AuditLog {
         return fields;
     }
 
-    private static Map<String, Object> idOf(Request request) {
-        return Map.of("request_id", request.id());
-    }
-
-    private static void write(String event, Map<String, Object> fields, Map<String, Object> more) {
+    private static void write(
+            String event, Map<String, Object> fields, Map<String, Object> more, RequestContext context) {
         LoggingEventBuilder entry = LOG.atInfo();
         for (Map<String, Object> part : List.of(fields, more)) {
             for (Map.Entry<String, Object> field : part.entrySet()) {
                 entry = entry.addKeyValue(field.getKey(), field.getValue());
             }
         }
-        entry.log(event);
+        context.addTo(entry).log(event);
     }
 
     /** One request, whose response passes through here. */
@@ -130,7 +127,7 @@ public final class AuditLog {
         /** A crash would otherwise leave no trace of a change that has already taken effect. */
         synchronized void recordStart() {
             if (!completed && request.hasEffects()) {
-                write("started", fields(), idOf(request));
+                write("started", fields(), Map.of(), request.context());
             }
         }
 
@@ -153,9 +150,9 @@ public final class AuditLog {
             Map<String, Object> fields = fields();
             fields.put("status", response.status().code());
             if (request.hasEffects()) {
-                write("completed", fields, idOf(request));
+                write("completed", fields, Map.of(), request.context());
             } else {
-                reads.write(fields, idOf(request));
+                reads.write(fields, Map.of(), request.context());
             }
         }
 
@@ -186,7 +183,7 @@ public final class AuditLog {
         }
 
         /** @param rest the fields that may differ between the entries of a kind */
-        synchronized void write(Map<String, Object> kind, Map<String, Object> rest) {
+        synchronized void write(Map<String, Object> kind, Map<String, Object> rest, RequestContext context) {
             if (repeats.computeIfPresent(kind, (same, count) -> count + 1) != null) {
                 return;
             }
@@ -196,17 +193,17 @@ public final class AuditLog {
                 omitted++;
                 return;
             }
-            AuditLog.write(event, kind, rest);
+            AuditLog.write(event, kind, rest, context);
         }
 
         synchronized void flush() {
             repeats.forEach((kind, count) -> {
                 if (count > 0) {
-                    AuditLog.write(event, kind, Map.of("repeats", count));
+                    AuditLog.write(event, kind, Map.of("repeats", count), RequestContext.NONE);
                 }
             });
             if (omitted > 0) {
-                AuditLog.write(event, Map.of("omitted", omitted), Map.of());
+                AuditLog.write(event, Map.of("omitted", omitted), Map.of(), RequestContext.NONE);
             }
             repeats.clear();
             omitted = 0;

@@ -96,6 +96,8 @@ evictionHard: {memory.available: 1Mi}
 imageGCHighThresholdPercent: 100
 makeIPTablesUtilChains: false
 nodeStatusUpdateFrequency: 2s
+# How soon a pod sees a changed Secret.
+syncFrequency: 5s
 END
     daemon kubelet --config "$scratch/kubelet.yaml" --kubeconfig "$KUBECONFIG" --hostname-override machine \
         --node-ip 10.88.0.1 --node-labels topology.kubernetes.io/zone=a --oom-score-adj 0

@@ -1,3 +1,4 @@
-# The nodes of the cell a in one region. Name the release a, because gateway.yaml names its pods.
+# The nodes of the cell a in one region. gateway.yaml relies on this name.
+fullnameOverride: a
 cell: a
 region: us

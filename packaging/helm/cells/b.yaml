@@ -1,3 +1,4 @@
-# The nodes of the cell b in one region. Name the release b, because gateway.yaml names its pods.
+# The nodes of the cell b in one region. gateway.yaml relies on this name.
+fullnameOverride: b
 cell: b
 region: us

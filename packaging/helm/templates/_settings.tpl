@@ -1,58 +1,10 @@
-{{/* Selects the nodes or the gateways of this release. */}}
-{{- define "likewise.selector" -}}
-app.kubernetes.io/name: likewise
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
-{{- end }}
-
-{{- define "likewise.labels" -}}
-{{ include "likewise.selector" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-{{- end }}
-
-{{/* POD.<this> is the name of a pod inside Kubernetes. */}}
-{{- define "likewise.podDomain" -}}
-{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
-{{- end }}
-
-{{/* What the pods of nodes, of gateways and of the test have in common. */}}
-{{- define "likewise.pod" -}}
-# Otherwise the pod gets variables named after the services, and they look like settings.
-enableServiceLinks: false
-automountServiceAccountToken: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 10001
-  runAsGroup: 10001
-  fsGroup: 10001
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: {type: RuntimeDefault}
-{{- with .Values.image.pullSecrets }}
-imagePullSecrets:
-  {{- range . }}
-  - name: {{ . | quote }}
-  {{- end }}
-{{- end }}
-nodeSelector: {{ toJson .Values.nodeSelector }}
-tolerations: {{ toJson .Values.tolerations }}
-{{- end }}
-
-{{- define "likewise.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-imagePullPolicy: {{ .Values.image.pullPolicy }}
-securityContext:
-  readOnlyRootFilesystem: true
-  allowPrivilegeEscalation: false
-  capabilities: {drop: [ALL]}
-{{- end }}
-
 {{/* The settings of a node, as a list of arguments. */}}
 {{- define "likewise.nodeSettings" -}}
 {{- $peers := .Values.peers }}
 {{- if gt (int .Values.replicas) 1 }}
   {{- /* At most three siblings, so that a fourth pod does not restart the others. */}}
   {{- range until (int (min .Values.replicas 3)) }}
-    {{- $peers = append $peers (printf "%s-%d.%s:9080" $.Release.Name . (include "likewise.podDomain" $)) }}
+    {{- $peers = append $peers (printf "%s-%d.%s:9080" (include "likewise.fullname" $) . (include "likewise.podDomain" $)) }}
   {{- end }}
 {{- end }}
 {{- $own := dict
@@ -65,11 +17,14 @@ securityContext:
   "advertise-gossip" (printf "$(POD).%s:9080" (.Values.gossip.domain | default (include "likewise.podDomain" .)))
   "gossip-tls-cert-file" "/run/likewise/link/tls.crt"
   "gossip-tls-key-file" "/run/likewise/link/tls.key"
-  "gossip-tls-ca-file" "/run/likewise/link/ca.crt" }}
+  "gossip-tls-ca-file" "/run/likewise/link-ca/ca.crt" }}
+{{- if .Values.backup.enabled }}
+  {{- $_ := set $own "backup-age-limit" .Values.backup.ageLimit }}
+{{- end }}
 {{- with .Values.cell }}
   {{- $_ := set $own "cell" . }}
 {{- end }}
-{{- include "likewise.settings" (dict "Values" .Values "own" $own) }}
+{{- include "likewise.settings" (dict "root" . "own" $own) }}
 {{- end }}
 
 {{/* The settings of a gateway, as a list of arguments. */}}
@@ -77,26 +32,38 @@ securityContext:
 {{- $urls := list }}
 {{- range $cell, $nodes := .Values.gateway.cells }}
   {{- range $nodes }}
-    {{- $urls = append $urls (printf "%s=%s" $cell .) }}
+    {{- $urls = append $urls (printf "%s=%s" $cell (contains "://" . | ternary . (printf "%s://%s" (include "likewise.adminScheme" $) .))) }}
   {{- end }}
 {{- end }}
 {{- /* The name of a Deployment's pod can be too long for this setting. */}}
-{{- $own := dict "name" .Release.Name "cell-url" $urls "cell-token-file" "/run/likewise/access/admin.token" }}
-{{- include "likewise.settings" (dict "Values" .Values "own" $own) }}
+{{- $own := dict "name" (include "likewise.fullname" .) "cell-url" $urls "cell-token-file" "/run/likewise/gateway/token" }}
+{{- if and (include "likewise.secrets" . | fromYaml).adminCa (not (hasKey .Values.settings "cell-ca-file")) }}
+  {{- $_ := set $own "cell-ca-file" "/run/likewise/admin-ca/ca.crt" }}
+{{- end }}
+{{- include "likewise.settings" (dict "root" . "own" $own) }}
 {{- end }}
 
 {{/* Adds to .own the settings that nodes and gateways share, and makes a list of arguments. */}}
 {{- define "likewise.settings" -}}
 {{- $own := .own }}
-{{- $_ := set $own "region" (required "region is missing: name this release's region, like --set region=eu" .Values.region) }}
+{{- $values := .root.Values }}
+{{- $secrets := include "likewise.secrets" .root | fromYaml }}
+{{- $_ := set $own "region" (required "region is missing: name this release's region, like --set region=eu" $values.region) }}
 {{- $_ := set $own "http" "0.0.0.0:8080" }}
 {{- $_ := set $own "admin" "0.0.0.0:7080" }}
-{{- $_ := set $own "admin-token-file" "/run/likewise/access/admin.token" }}
-{{- if .Values.secrets.tls }}
+{{- $_ := set $own "admin-credentials-file" "/run/likewise/credentials/credentials" }}
+{{- if $secrets.adminTls }}
+  {{- $_ := set $own "admin-tls-cert-file" "/run/likewise/admin-tls/tls.crt" }}
+  {{- $_ := set $own "admin-tls-key-file" "/run/likewise/admin-tls/tls.key" }}
+{{- end }}
+{{- if $secrets.tls }}
   {{- $_ := set $own "tls-cert-file" "/run/likewise/tls/tls.crt" }}
   {{- $_ := set $own "tls-key-file" "/run/likewise/tls/tls.key" }}
 {{- end }}
-{{- range $name, $value := .Values.settings }}
+{{- range $name, $value := $values.settings }}
+  {{- if hasPrefix "admin-tls-" $name }}
+    {{- fail (printf "settings.%s: set secrets.adminTls or certManager.admin.enabled instead, so that the probes use TLS too" $name) }}
+  {{- end }}
   {{- if hasKey $own $name }}
     {{- fail (printf "settings.%s: the chart sets it itself, see values.yaml" $name) }}
   {{- end }}

@@ -1,50 +1,56 @@
+{{- $selector := include "likewise.selector" (dict "root" .) }}
+{{- $service := .Values.service }}
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{- include "likewise.labels" . | nindent 4 }}
-  annotations: {{ toJson .Values.service.annotations }}
+metadata: {{- include "likewise.metadata" (dict "root" . "labels" $service.labels "annotations" $service.annotations) | nindent 2 }}
 spec:
-  type: {{ .Values.service.type }}
-  {{- if ne .Values.service.type "ClusterIP" }}
-  # Preserves the client's address, which the rate limits need.
-  externalTrafficPolicy: Local
+  {{- $spec := dict "type" $service.type }}
+  {{- if ne $service.type "ClusterIP" }}
+    {{- /* Preserves the client's address, which the rate limits need. */}}
+    {{- $_ := set $spec "externalTrafficPolicy" "Local" }}
   {{- end }}
-  selector: {{- include "likewise.selector" . | nindent 4 }}
+  {{- mergeOverwrite $spec ($service.extraSpec | default dict) | toYaml | nindent 2 }}
+  selector: {{- $selector | nindent 4 }}
   ports:
-    - {name: http, port: {{ .Values.service.port }}, targetPort: http}
-{{- if not .Values.gateway.cells }}
+    - name: http
+      port: {{ $service.port }}
+      targetPort: http
+      appProtocol: {{ include "likewise.publicScheme" . }}
+      {{- with $service.nodePort }}
+      nodePort: {{ . }}
+      {{- end }}
+    {{- with $service.extraPorts }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 ---
-# Gives each pod a name inside Kubernetes. Siblings, operators and consumers of events need it.
+# Lists every pod, and gives each node a name. Siblings, operators, Prometheus and consumers of events need it.
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ .Release.Name }}-nodes
-  labels: {{- include "likewise.labels" . | nindent 4 }}
+metadata: {{- include "likewise.metadata" (dict "root" . "name" (include "likewise.headless" .)) | nindent 2 }}
 spec:
   clusterIP: None
   # Peers must reach a node before it is ready, because it is not ready until it has contacted one.
   publishNotReadyAddresses: true
-  selector: {{- include "likewise.selector" . | nindent 4 }}
+  selector: {{- $selector | nindent 4 }}
   ports:
-    - {name: http, port: 8080, targetPort: http}
-    - {name: admin, port: 7080, targetPort: admin}
+    - {name: admin, port: 7080, targetPort: admin, appProtocol: {{ include "likewise.adminScheme" . }}}
+{{- if not .Values.gateway.cells }}
+    - {name: http, port: 8080, targetPort: http, appProtocol: {{ include "likewise.publicScheme" . }}}
     - {name: gossip, port: 9080, targetPort: gossip}
 {{- if .Values.gossip.domain }}
 {{- range until (int .Values.replicas) }}
+{{- $pod := printf "%s-%d" (include "likewise.fullname" $) . }}
+{{- $annotations := $.Values.gossip.annotations | default dict | toJson | replace "$(POD)" $pod | fromJson }}
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ $.Release.Name }}-{{ . }}-gossip
-  labels: {{- include "likewise.labels" $ | nindent 4 }}
-  annotations: {{ toJson $.Values.gossip.annotations }}
+metadata: {{- include "likewise.metadata" (dict "root" $ "name" (printf "%s-gossip" $pod) "annotations" $annotations) | nindent 2 }}
 spec:
-  type: {{ $.Values.gossip.serviceType }}
+  {{- mergeOverwrite (dict "type" $.Values.gossip.serviceType) ($.Values.gossip.extraSpec | default dict) | toYaml | nindent 2 }}
   publishNotReadyAddresses: true
   selector:
-    {{- include "likewise.selector" $ | nindent 4 }}
-    statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ . }}
+    {{- $selector | nindent 4 }}
+    statefulset.kubernetes.io/pod-name: {{ $pod }}
   ports:
     - {name: gossip, port: 9080, targetPort: gossip}
 {{- end }}

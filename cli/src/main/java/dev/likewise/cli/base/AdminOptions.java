@@ -38,6 +38,9 @@ public final class AdminOptions {
             description = "A file with your token from 'likewise credential'. Default: LIKEWISE_ADMIN_TOKEN_FILE.")
     Path tokenFile;
 
+    /** Read only once, because the file may be a pipe such as {@code /dev/stdin}. */
+    private Optional<String> token = Optional.empty();
+
     /** Returns a client for each address. */
     public List<AdminClient> clients() {
         return Port.ADMIN.resolve(urls, ClientCommand.of(mixee).shell.environment()).stream()
@@ -70,9 +73,11 @@ public final class AdminOptions {
 
     private AdminClient client(URI url, boolean assumed) {
         ClientCommand command = ClientCommand.of(mixee);
-        Optional<String> token = tokenFile != null
-                ? Optional.of(readToken("--admin-token-file", tokenFile))
-                : command.variable(TOKEN_VARIABLE).map(file -> readToken(TOKEN_VARIABLE, Path.of(file.trim())));
+        if (token.isEmpty()) {
+            token = tokenFile != null
+                    ? Optional.of(readToken("--admin-token-file", tokenFile))
+                    : command.variable(TOKEN_VARIABLE).map(file -> readToken(TOKEN_VARIABLE, Path.of(file.trim())));
+        }
         NodeBuilder<AdminClient> builder = command.connector("--admin", assumed).admin(url.toString());
         token.ifPresent(value -> builder.token(() -> value));
         AdminClient node = builder.build();

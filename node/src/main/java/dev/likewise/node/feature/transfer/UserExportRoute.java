@@ -45,7 +45,7 @@ public record UserExportRoute(EventLog log, SharedServices shared, OwnCell cell,
     /** A page ends after the read with which it reaches this many records. */
     private static final int RECORDS_PER_PAGE = 200;
 
-    private record ExportBody(String user, Optional<String> cursor, Optional<Long> rangeFrom, Optional<Long> rangeTo) {
+    record ExportBody(String user, Optional<String> cursor, Optional<Long> rangeFrom, Optional<Long> rangeTo) {
         ExportBody {
             Query.checkedAccountOrVisitor("user", user);
         }

@@ -11,7 +11,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.event.KeyValuePair;
 
 /**
@@ -32,7 +33,7 @@ final class LogQueue extends AsyncAppender {
     private final OutputStream out;
 
     /** By {@link LogStream}, the dropped entries that the log has not mentioned yet. */
-    private final AtomicLongArray unreported = new AtomicLongArray(LogStream.values().length);
+    private final Map<LogStream, Long> unreported = new ConcurrentHashMap<>();
 
     LogQueue(LoggerContext loggers, LogLayout layout, OutputStream out) {
         this.loggers = loggers;
@@ -89,13 +90,13 @@ final class LogQueue extends AsyncAppender {
 
     private void drop(LogStream stream) {
         LogStream.DROPPED.count(stream);
-        unreported.incrementAndGet(stream.ordinal());
+        unreported.merge(stream, 1L, Long::sum);
     }
 
     /** Runs on the writing thread. It waits until there is room again, so that a slow output gets few reports. */
     private void reportDropped() {
         for (LogStream stream : LogStream.values()) {
-            long count = unreported.get(stream.ordinal());
+            long count = unreported.getOrDefault(stream, 0L);
             if (count > 0 && getNumberOfElementsInQueue() < CAPACITY / 4) {
                 LoggingEvent report = new LoggingEvent(
                         LogQueue.class.getName(),
@@ -108,7 +109,7 @@ final class LogQueue extends AsyncAppender {
                 report.setKeyValuePairs(
                         List.of(new KeyValuePair("log", stream.label()), new KeyValuePair("dropped", count)));
                 if (write(report)) {
-                    unreported.addAndGet(stream.ordinal(), -count);
+                    unreported.merge(stream, -count, Long::sum);
                 }
             }
         }

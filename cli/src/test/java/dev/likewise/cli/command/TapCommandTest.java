@@ -187,7 +187,11 @@ class TapCommandTest {
 
     @Test
     void rejectionNamesTheReasonAndTheRemedy() {
-        us.respondOnceWith(Reply.problem(403, "lacks the scope likes:write"));
+        us.respondOnceWith(new Reply(
+                403,
+                "application/problem+json",
+                "{\"type\":\"/problems/insufficient-scope\",\"detail\":\"lacks the scope likes:write\"}",
+                Map.of()));
 
         CommandRun run = CommandRun.of("like", "p1", "--user", "u1", "--url", us.url());
 

@@ -328,6 +328,15 @@ groups:
           summary: "the certificate of {{ $labels.instance }} in {{ $labels.setting }} expires in {{ $value | humanizeDuration }}"
           description: "Once it has expired, peers and clients reject this node. No likes are lost. Replace the certificate and its key. The node reloads them automatically."
           runbook_url: docs/how-to/operate/runbooks/keys.md#likewisecertificateexpiring
+      - alert: LikewiseAuditLogIncomplete
+        expr: sum by (instance) (increase(likewise_logging_dropped_total{log="audit"}[10m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has dropped entries of the audit log"
+          description: "No likes are affected. Some administrative actions have no entry. Repair what reads the standard error of the process."
+          runbook_url: docs/how-to/operate/runbooks/keys.md#likewiseauditlogincomplete
       - alert: LikewiseKeyFilesUnusable
         expr: likewise_unusable_files > 0
         for: 5m

@@ -63,3 +63,23 @@ tests:
               summary: 'eu-1 has no keys of the identity provider'
               description: "Stored likes are not affected. The provider's users cannot use this node. Check jwt-issuer, the provider and the connection to it."
               runbook_url: docs/how-to/operate/runbooks/keys.md#likewisenoproviderkeys
+  - name: one dropped audit entry fires, but dropped access entries do not
+    interval: 1m
+    input_series:
+      - series: 'likewise_logging_dropped_total{instance="us-1",log="audit"}'
+        values: '0 0 1x18'
+      - series: 'likewise_logging_dropped_total{instance="eu-1",log="access"}'
+        values: '0+500x20'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseAuditLogIncomplete
+      - eval_time: 4m
+        alertname: LikewiseAuditLogIncomplete
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 has dropped entries of the audit log'
+              description: "No likes are affected. Some administrative actions have no entry. Repair what reads the standard error of the process."
+              runbook_url: docs/how-to/operate/runbooks/keys.md#likewiseauditlogincomplete

@@ -235,6 +235,13 @@ public enum Alert {
             SAFE,
             "The node keeps using the previous ones.",
             "Do not restart the node. Replace the file with a valid one."),
+    AUDIT_LOG_INCOMPLETE(
+            WARNING,
+            ofMinutes(1),
+            "{} has dropped entries of the audit log",
+            SAFE,
+            "No likes are affected. Some administrative actions have no entry.",
+            "Repair what reads the standard error of the process."),
     UNKNOWN_TOKEN_KEYS(
             WARNING,
             ofMinutes(5),

@@ -217,6 +217,9 @@ public final class Auth implements Monitored, AutoCloseable {
         files.forEach(file -> file.checkHealth(check));
         provider.ifPresent(keys -> keys.checkHealth(check));
         slowSignatures(jwt).ifPresent(check::warn);
+        if (check.metrics().increase("likewise_logging_dropped_total", "log", "audit") > 0) {
+            check.raise(Alert.AUDIT_LOG_INCOMPLETE, "", List.of(), check.node());
+        }
         double rejected = check.metrics().increase("likewise_tokens_rejected_total", "reason", "key", "signature");
         if (MetricSamples.extrapolate(rejected, Alert.UNKNOWN_KEY_WINDOW) >= Threshold.UNKNOWN_KEY_TOKENS.value()) {
             Stream<Path> keyFiles = Stream.concat(

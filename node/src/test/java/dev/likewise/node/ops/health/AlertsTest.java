@@ -127,9 +127,12 @@ class AlertsTest {
                         dir, "", "check", "rules", RULES.toAbsolutePath().toString()))
                 .isEmpty();
         try (Stream<Path> tests = Files.list(TESTS)) {
-            List<String> command = new ArrayList<>(List.of("test", "rules"));
-            tests.map(test -> test.toAbsolutePath().toString()).sorted().forEach(command::add);
-            assertThat(promtool.errors(dir, "", command.toArray(String[]::new))).isEmpty();
+            // Together, the files would take most of the time that one run of the tool may take.
+            for (Path test : tests.sorted().toList()) {
+                assertThat(promtool.errors(
+                                dir, "", "test", "rules", test.toAbsolutePath().toString()))
+                        .isEmpty();
+            }
         }
     }
 

@@ -2639,6 +2639,7 @@ paths:
         - {}
         - adminToken: [operator]
         - adminToken: [feed]
+        - adminToken: [backup]
       summary: Get the status of the node
       description: >-
         A gateway responds with different fields: `gateway` (its name), `region`, `ready`, `healthy`, `reasons`,
@@ -3204,7 +3205,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: [admin]
+        - adminToken: [backup]
       summary: Prepare a backup
       description: >-
         Takes a checkpoint of the store while writes continue, verifies it, and lists its files, which `likewise backup`
@@ -3250,7 +3251,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: [admin]
+        - adminToken: [backup]
       summary: Read a part of a backup's file
       parameters:
         - name: file
@@ -3298,7 +3299,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: [admin]
+        - adminToken: [backup]
       summary: Report whether a backup has reached its destination
       description: >-
         Releases the backup's files. The node's backup alerts depend on this report, which other nodes of the same cluster

@@ -58,7 +58,7 @@ secrets:
   metrics: likewise-metrics-token
   # For `helm test`, with the role operator.
   operator: likewise-operator-token
-  # For the CronJob, with the role admin.
+  # For the CronJob, with the role backup.
   backup: likewise-backup-token
   # The variables with which backups and restores reach the bucket: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   s3: ""

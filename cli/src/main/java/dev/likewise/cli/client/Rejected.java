@@ -81,8 +81,11 @@ public final class Rejected extends Failure {
         return switch (status) {
             case 401 ->
                 option.equals("--admin")
-                        ? "specify your token with --admin-token-file or LIKEWISE_ADMIN_TOKEN_FILE"
-                        : "specify a valid token with --token-file";
+                        ? "specify a valid token with --admin-token-file or LIKEWISE_ADMIN_TOKEN_FILE"
+                        : "specify a valid token with --token-file"
+                                + (response.detail().contains("three parts")
+                                        ? "; one from 'likewise credential' needs the admin port as --url"
+                                        : "");
             case 403 ->
                 option.equals("--admin")
                         ? "use a token with that role, which 'likewise credential' creates"

@@ -8,6 +8,7 @@ import dev.likewise.node.http.auth.AdminCredentials;
 import dev.likewise.node.http.auth.KeyFileException;
 import dev.likewise.node.http.server.Role;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +29,8 @@ import picocli.CommandLine.Parameters;
             "  likewise credential prometheus --role metrics --file admin.credentials > prometheus.token"
         })
 public final class CredentialCommand extends BaseCommand {
+    private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
+
     @Parameters(paramLabel = "NAME", description = "Who or what uses the token. The audit log shows this name.")
     String name;
 
@@ -35,7 +38,7 @@ public final class CredentialCommand extends BaseCommand {
             names = "--role",
             paramLabel = "ROLE",
             required = true,
-            description = "metrics, operator (read-only), moderator, feed, gateway or admin.")
+            description = "metrics, operator (read-only), moderator, feed, gateway, backup or admin.")
     String role;
 
     @Option(
@@ -50,6 +53,9 @@ public final class CredentialCommand extends BaseCommand {
         Role granted = Role.of(role)
                 .orElseThrow(() -> Failure.usage("--role: " + role + " (expected: " + AdminCredentials.ROLES + ")"));
         try {
+            if (Files.exists(file) && Files.exists(STANDARD_OUTPUT) && Files.isSameFile(file, STANDARD_OUTPUT)) {
+                throw Failure.usage("the output is redirected to --file: redirect it to a file for the token instead");
+            }
             String token = AdminCredentials.add(file, name, granted);
             output.result(new Result(name, role, token), token);
             return ExitCode.OK;

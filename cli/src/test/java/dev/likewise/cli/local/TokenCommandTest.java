@@ -129,7 +129,7 @@ class TokenCommandTest {
             assertThat(CommandRun.of("cluster", "members", "--admin", adminUrl).err())
                     .contains("(401: ")
                     .matches(
-                            ".*specify your token with --admin-token-file or LIKEWISE_ADMIN_TOKEN_FILE \\(request id [0-9a-f]{16}\\)\n");
+                            ".*specify a valid token with --admin-token-file or LIKEWISE_ADMIN_TOKEN_FILE \\(request id [0-9a-f]{16}\\)\n");
             assertThat(CommandRun.of("cluster", "members", "--admin", adminUrl, "--admin-token-file", admin.toString())
                             .exitCode())
                     .isEqualTo(ExitCode.OK);

@@ -106,6 +106,8 @@ public final class WatchedFiles<T> implements Monitored {
             issue = "";
             LOG.info("reloaded {}", files);
         } catch (IOException e) {
+            // A loader may have applied a part, so even the previous content must be loaded again.
+            contents = List.of();
             // Every poll retries, but each reason is logged only once.
             if (!Objects.equals(e.getMessage(), issue)) {
                 LOG.error("{}; the previous version remains in use", e.getMessage());

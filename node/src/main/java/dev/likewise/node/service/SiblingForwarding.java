@@ -193,7 +193,7 @@ public final class SiblingForwarding implements Feature {
         callback.guard(() -> {
             String user = Query.checkedInternalId("user", request.getUser());
             services.writes().requireInThisCell(user);
-            if (!request.hasRead() || Caller.of(user, request.getRead()).isEndUser()) {
+            if (!request.hasRead() || Caller.of(user, request.getRead(), null).isEndUser()) {
                 services.rates().countUser(user);
             }
             if (request.hasTap()) {
@@ -201,7 +201,10 @@ public final class SiblingForwarding implements Feature {
                         ForwardedTaps.decode(user, request.getTap(), incoming.transitMicros(), incoming.fence()),
                         callback);
             } else if (request.hasRead()) {
-                resume(callback, () -> server.runForwarded(user, request.getRead(), callback));
+                resume(
+                        callback,
+                        () -> server.runForwarded(
+                                Caller.of(user, request.getRead(), null), request.getRead(), callback));
             } else {
                 // A request type from a newer version.
                 callback.decline();

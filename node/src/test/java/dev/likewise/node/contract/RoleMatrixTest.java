@@ -175,7 +175,7 @@ class RoleMatrixTest {
 
                 assertThat(log.lines())
                         .as(name(spec))
-                        .filteredOn(line -> line.startsWith("INFO audit completed " + entry))
+                        .filteredOn(line -> line.replaceAll("[{}]", "").startsWith("INFO audit completed " + entry))
                         .allMatch(line -> line.contains("status=\"" + status + "\""))
                         .hasSize(declaredFor(Role.OPERATOR).contains(name(spec)) ? 0 : 1);
             }

@@ -13,6 +13,7 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Query;
@@ -151,7 +152,8 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         requireNotLate(late);
         ForwardFrame request = call.getRequest();
         String user = request.getUser().isEmpty() ? null : Query.checkedInternalId("user", request.getUser());
-        gateways.publicPort().runForwarded(user, request.getRead(), this);
+        gateways.publicPort()
+                .runForwarded(Caller.of(user, request.getRead(), link.credential()), request.getRead(), this);
     }
 
     /**

@@ -304,6 +304,10 @@ public final class GatewayLinks implements Feature, CountWatch {
             }
         }
 
+        String credential() {
+            return gateway.credential();
+        }
+
         Executor loop() {
             return socket.loop();
         }

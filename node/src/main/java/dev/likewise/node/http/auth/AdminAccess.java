@@ -14,6 +14,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Role;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,6 +60,11 @@ record AdminAccess(
         }));
     }
 
+    @Override
+    public ServiceException revoked(Request request, ServiceException problem) {
+        return log.rejected(request, request.caller(), problem);
+    }
+
     /**
      * Returns the credential of a request, or empty if it has a signed token, which has yet to be verified.
      *
@@ -66,18 +72,21 @@ record AdminAccess(
      */
     private Optional<Credential> credentialOf(Request request) {
         Optional<Credential> found;
+        Optional<String> revoked = Optional.empty();
         try {
             String token = BearerCredentials.tokenOf(request);
             if (token == null) {
                 throw BearerCredentials.missingToken();
             }
             found = credentials.find(token);
-            if (found.isEmpty() && (signed.isEmpty() || token.indexOf('.') < 0)) {
+            revoked = credentials.nameOf(token);
+            if (found.isEmpty() && (signed.isEmpty() || revoked.isPresent() || token.indexOf('.') < 0)) {
                 counters.rejected().count(TokenFault.ADMIN);
                 throw BearerCredentials.invalid("the token is not in admin-credentials-file");
             }
         } catch (ServiceException e) {
-            throw log.rejected(request, Caller.ANONYMOUS, e);
+            throw log.rejected(
+                    request, revoked.map(name -> callerOf(name, () -> true)).orElse(Caller.ANONYMOUS), e);
         }
         found.filter(one -> one.role() != Role.ADMIN && !request.spec().roles().contains(one.role()))
                 .ifPresent(one -> {
@@ -90,19 +99,27 @@ record AdminAccess(
 
     /** The role has been checked against the route, so the route itself need not check any scope. */
     private Caller callerOf(Credential one) {
-        return new Caller(null, Set.of(), true, Caller.NO_EXPIRY, () -> credentials.isRevoked(one), false, one.name());
+        return callerOf(one.name(), () -> credentials.isRevoked(one));
+    }
+
+    private static Caller callerOf(String name, BooleanSupplier revoked) {
+        return new Caller(null, Set.of(), true, Caller.NO_EXPIRY, revoked, false, name);
     }
 
     private ServiceException forbidden(Request request, Caller caller, String who) {
         counters.rejected().count(TokenFault.ROLE);
         Set<Role> roles = request.spec().roles();
-        String expected = Stream.concat(
-                        Stream.concat(roles.stream(), Stream.of(Role.ADMIN))
-                                .distinct()
-                                .sorted()
-                                .map(role -> "the role " + role.label()),
-                        roles.stream().flatMap(role -> role.scopes().stream()).map(scope -> "the scope " + scope))
-                .collect(Collectors.joining(" or "));
+        String expected = "the role "
+                + Stream.concat(roles.stream(), Stream.of(Role.ADMIN))
+                        .distinct()
+                        .map(Role::label)
+                        .collect(Collectors.joining(" or "));
+        if (caller.credential() == null) {
+            expected += roles.stream()
+                    .flatMap(role -> role.scopes().stream())
+                    .map(scope -> ", or the scope " + scope)
+                    .collect(Collectors.joining());
+        }
         return log.rejected(
                 request,
                 caller,

@@ -8,11 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +44,9 @@ public final class AdminCredentials {
     private final SecretFile file;
     private volatile Map<String, Credential> byDigest = Map.of();
 
+    /** The name of each digest that the file has had since this process started. */
+    private final Map<String, String> names = new ConcurrentHashMap<>();
+
     /** One line of the file. */
     record Credential(String name, Role role, String digest) {}
 
@@ -64,7 +71,13 @@ public final class AdminCredentials {
         }
         String old = Files.exists(path) ? Files.readString(path, StandardCharsets.ISO_8859_1) : "";
         if (!old.isBlank()) {
-            new AdminCredentials(path).reload();
+            for (Credential other : new AdminCredentials(path).reload().all()) {
+                if (other.name().equals(name) && other.role() != role) {
+                    throw new IllegalArgumentException(
+                            name + " has the role " + other.role().label() + " in " + path
+                                    + ": choose another name, or delete that line first");
+                }
+            }
         }
         byte[] random = new byte[TOKEN_BYTES];
         RANDOM.nextBytes(random);
@@ -72,7 +85,8 @@ public final class AdminCredentials {
         String start = old.isBlank() ? HEADER : old.endsWith("\n") ? "" : "\n";
         Files.writeString(
                 path,
-                start + name + " " + role.label() + " " + digestOf(token) + "\n",
+                start + name + " " + role.label() + " " + digestOf(token) + " # added "
+                        + Instant.now().truncatedTo(ChronoUnit.SECONDS) + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
         return token;
@@ -113,8 +127,13 @@ public final class AdminCredentials {
                 text.lines().map(line -> line.replaceFirst("#.*", "").strip()).toList();
         try {
             byDigest = parse(lines);
+            byDigest.forEach((digest, credential) -> names.put(digest, credential.name()));
             return this;
         } catch (KeyFileException e) {
+            if (!text.contains("sha256:")) {
+                // Another file has taken its place, and no operator has meant to revoke anything.
+                throw e;
+            }
             byDigest = byDigest.values().stream()
                     .filter(old -> lines.stream().anyMatch(line -> line.contains(old.digest())))
                     .collect(Collectors.toUnmodifiableMap(Credential::digest, old -> old));
@@ -143,7 +162,8 @@ public final class AdminCredentials {
                 issue = "the digest of an earlier line";
             }
             if (issue != null) {
-                throw file.invalid("has " + issue + " in line " + (i + 1), null);
+                throw file.invalid(
+                        "has " + issue + " in line " + (i + 1) + ", so only deletions of lines take effect", null);
             }
             parsed.put(words[2], new Credential(words[0], Role.of(words[1]).orElseThrow(), words[2]));
         }
@@ -153,6 +173,15 @@ public final class AdminCredentials {
     /** The time that this takes depends only on the digest, which reveals nothing about a valid token. */
     Optional<Credential> find(String token) {
         return token.length() < LENGTH_MIN ? Optional.empty() : Optional.ofNullable(byDigest.get(digestOf(token)));
+    }
+
+    /** Returns the name that a token has or had. */
+    Optional<String> nameOf(String token) {
+        return Optional.ofNullable(names.get(digestOf(token)));
+    }
+
+    Set<Credential> all() {
+        return Set.copyOf(byDigest.values());
     }
 
     /** Whether the line of a credential has been removed or changed since it was found. Never blocks. */

@@ -3,6 +3,7 @@ package dev.likewise.node.http.auth;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.http.auth.AdminCredentials.Credential;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
@@ -11,12 +12,15 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.telemetry.RequestContext;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +41,7 @@ public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger("audit");
     private static final String REJECTED = "rejected";
     private static final int READS_MAX = 1_000;
+    private static final int PATH_LENGTH_MAX = 1_024;
 
     private final Function<Request, InetAddress> clients;
     private final Repeats reads = new Repeats("completed", READS_MAX, false);
@@ -44,7 +49,8 @@ public final class AuditLog {
     // Each class has its own limit, so that a flood from the internet cannot hide the use of a stolen credential.
     private final Repeats onPublicPort = new Repeats(REJECTED, KINDS_MAX, true);
     private final Repeats unknown = new Repeats(REJECTED, KINDS_MAX, true);
-    private final Repeats wrongRole = new Repeats(REJECTED, KINDS_MAX, true);
+    private final Repeats malformed = new Repeats("completed", 5 * KINDS_MAX, true);
+    private final Map<String, Repeats> byCredential = new ConcurrentHashMap<>();
 
     /** @param clients returns the address of a request's client, which may be behind a proxy */
     public AuditLog(Function<Request, InetAddress> clients) {
@@ -63,11 +69,17 @@ public final class AuditLog {
         Map<String, Object> kind = who(request, caller);
         Map<String, Object> rest = new LinkedHashMap<>();
         // A stranger could otherwise use up all kinds with one address. The template is ours, unlike the path.
-        boolean isKnown = !caller.equals(Caller.ANONYMOUS);
+        boolean isKnown = caller.credential() != null;
+        if (!isKnown && caller.user() == null) {
+            kind.put("token", request.headers().contains(HttpHeaderNames.AUTHORIZATION) ? "invalid" : "missing");
+        }
         (isKnown ? kind : rest).put("method", request.method().name());
         (isKnown ? kind : rest).put("path", request.template());
         rest.put("reason", problem.getMessage());
-        (isKnown ? wrongRole : unknown).write(kind, rest, request.context());
+        Repeats repeats = isKnown
+                ? byCredential.computeIfAbsent(caller.credential(), any -> new Repeats(REJECTED, KINDS_MAX, true))
+                : unknown;
+        repeats.write(kind, rest, request.context());
         return problem;
     }
 
@@ -76,16 +88,28 @@ public final class AuditLog {
         onPublicPort.write(Map.of("client", client.toString()), Map.of("reason", reason), RequestContext.NONE);
     }
 
+    /** Records the lines that a reload has removed from the credentials or added to them. */
+    void credentialsChanged(Set<Credential> before, Set<Credential> after) {
+        before.stream().filter(one -> !after.contains(one)).forEach(one -> write("revoked", one));
+        after.stream().filter(one -> !before.contains(one)).forEach(one -> write("granted", one));
+    }
+
+    private static void write(String event, Credential one) {
+        write(event, Map.of("credential", one.name()), Map.of("role", one.role().label()), RequestContext.NONE);
+    }
+
     /** Writes the numbers of the repetitions since the last call. */
     void flush() {
-        List.of(reads, onPublicPort, unknown, wrongRole).forEach(Repeats::flush);
+        List.of(reads, onPublicPort, unknown, malformed).forEach(Repeats::flush);
+        byCredential.values().forEach(Repeats::flush);
     }
 
     private Map<String, Object> who(Request request, Caller caller) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (caller.credential() != null) {
             fields.put("credential", caller.credential());
-        } else if (caller.user() != null) {
+        }
+        if (caller.user() != null) {
             fields.put("user", caller.user());
         }
         if (request.client() != null) {
@@ -112,6 +136,7 @@ public final class AuditLog {
     private final class Action implements Responder, Requester.Delegating {
         private final Request request;
         private final Responder delegate;
+        private boolean started;
         private boolean completed;
 
         Action(Request request, Responder delegate) {
@@ -127,7 +152,8 @@ public final class AuditLog {
         /** A crash would otherwise leave no trace of a change that has already taken effect. */
         synchronized void recordStart() {
             if (!completed && request.hasEffects()) {
-                write("started", fields(), Map.of(), request.context());
+                started = true;
+                write("started", fields(request.path()), Map.of(), request.context());
             }
         }
 
@@ -143,23 +169,24 @@ public final class AuditLog {
             delegate.reject(problem);
         }
 
-        private void recordResult(Response response) {
-            synchronized (this) {
-                completed = true;
-            }
-            Map<String, Object> fields = fields();
-            fields.put("status", response.status().code());
-            if (request.hasEffects()) {
-                write("completed", fields, Map.of(), request.context());
+        private synchronized void recordResult(Response response) {
+            completed = true;
+            int status = response.status().code();
+            // Such a request has done nothing, and its path may have anything in place of an id.
+            boolean isMalformed = !started && status >= 400 && status < 500;
+            Map<String, Object> fields = fields(isMalformed ? request.template() : request.path());
+            fields.put("status", status);
+            if (isMalformed || !request.hasEffects()) {
+                (isMalformed ? malformed : reads).write(fields, Map.of(), request.context());
             } else {
-                reads.write(fields, Map.of(), request.context());
+                write("completed", fields, Map.of(), request.context());
             }
         }
 
-        private Map<String, Object> fields() {
+        private Map<String, Object> fields(String path) {
             Map<String, Object> fields = who(request, request.caller());
             fields.put("method", request.method().name());
-            fields.put("path", request.path());
+            fields.put("path", path.substring(0, Math.min(path.length(), PATH_LENGTH_MAX)));
             if (request.auditDetails() != null) {
                 fields.put("details", Json.text(request.auditDetails()));
             }

@@ -72,7 +72,14 @@ public final class Auth implements Monitored, AutoCloseable {
         if (settings.adminCredentialsFile().isPresent()) {
             Path file = settings.adminCredentialsFile().get();
             AdminCredentials known = new AdminCredentials(file);
-            files.add(new WatchedFiles<>(List.of(file), known::reload));
+            files.add(new WatchedFiles<>(List.of(file), () -> {
+                var before = known.all();
+                try {
+                    return known.reload();
+                } finally {
+                    log.credentialsChanged(before, known.all());
+                }
+            }));
             admin = Optional.of(new AdminAccess(known, bearer.filter(any -> jwt.isPresent()), counters, log));
         } else {
             admin = Optional.empty();

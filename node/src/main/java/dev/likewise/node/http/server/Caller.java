@@ -64,8 +64,8 @@ public record Caller(
         scopes = Set.copyOf(scopes);
     }
 
-    /** Returns the caller whom a sibling or a gateway has identified. */
-    public static Caller of(String user, ForwardedRead read) {
+    /** Returns the caller whom a sibling or a gateway has identified, with the name of that gateway's credential. */
+    public static Caller of(String user, ForwardedRead read, String credential) {
         return new Caller(
                 user,
                 Set.copyOf(read.getScopesList()),
@@ -73,7 +73,7 @@ public record Caller(
                 NO_EXPIRY,
                 () -> false,
                 read.getDelegated(),
-                null);
+                credential);
     }
 
     /** Returns whether the permissions have expired. */

@@ -81,6 +81,11 @@ public final class Dispatcher {
          * If the credentials are invalid, throws or rejects the request instead.
          */
         void identify(Request request, Requester requester, Runnable next);
+
+        /** Called if the caller's token was revoked after {@link #identify}. Returns the problem to respond with. */
+        default ServiceException revoked(Request request, ServiceException problem) {
+            return problem;
+        }
     }
 
     /**
@@ -237,9 +242,12 @@ public final class Dispatcher {
         request.begin();
         responder.guard(() -> {
             if (request.caller().revoked().getAsBoolean()) {
-                throw new HttpException(
-                                ErrorCode.UNAUTHORIZED, "Authorization: the token was revoked while the request waited")
-                        .withHeader("WWW-Authenticate", "Bearer error=\"invalid_token\"");
+                throw authenticator.revoked(
+                        request,
+                        new HttpException(
+                                        ErrorCode.UNAUTHORIZED,
+                                        "Authorization: the token was revoked while the request waited")
+                                .withHeader("WWW-Authenticate", "Bearer error=\"invalid_token\""));
             }
             if (body.isEmpty() || request.isSafe()) {
                 request.spec().route().handle(request, responder);
@@ -261,10 +269,8 @@ public final class Dispatcher {
 
     /**
      * Runs a request whose caller a sibling or a gateway has identified.
-     *
-     * @param user {@code null} for an anonymous caller
      */
-    void runForwarded(String user, ForwardedRead read, HttpServer server, Responder responder) {
+    void runForwarded(Caller caller, ForwardedRead read, HttpServer server, Responder responder) {
         HttpRequest head = new DefaultHttpRequest(
                 HttpVersion.HTTP_1_1,
                 HttpMethod.valueOf(read.getMethod()),
@@ -287,7 +293,7 @@ public final class Dispatcher {
                 Request.clientOf(read).orElse(null),
                 System.nanoTime(),
                 server);
-        request.setCaller(Caller.of(user, read));
+        request.setCaller(caller);
         request.setForwarded(read);
         request.setContext(responder.context());
         request.spec().route().admit(request);

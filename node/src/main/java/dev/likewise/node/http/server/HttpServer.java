@@ -196,8 +196,8 @@ public final class HttpServer implements AutoCloseable {
      *
      * @throws ServiceException to reject the read
      */
-    public void runForwarded(String user, ForwardedRead read, Responder responder) {
-        dispatcher.runForwarded(user, read, this, responder);
+    public void runForwarded(Caller caller, ForwardedRead read, Responder responder) {
+        dispatcher.runForwarded(caller, read, this, responder);
     }
 
     Dispatcher dispatcher() {

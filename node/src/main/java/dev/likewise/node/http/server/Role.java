@@ -20,6 +20,8 @@ public enum Role {
     FEED("events:read", "events:everything"),
     /** Opens the link over which a gateway serves its clients. */
     GATEWAY,
+    /** Copies the store. */
+    BACKUP,
     /** Does everything. */
     ADMIN;
 

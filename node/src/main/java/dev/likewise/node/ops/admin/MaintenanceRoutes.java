@@ -57,11 +57,11 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", this::acceptLoss)
                         .allow(Role.ADMIN),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::beginBackup)
-                        .allow(Role.ADMIN),
+                        .allow(Role.BACKUP),
                 RouteSpec.get("/v1/admin/backups/{backup}/content", Media.BYTES, this::readBackup)
-                        .allow(Role.ADMIN),
+                        .allow(Role.BACKUP),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/backups/{backup}/outcome", this::finishBackup)
-                        .allow(Role.ADMIN),
+                        .allow(Role.BACKUP),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", this::startAudit)
                         .allow(Role.ADMIN),
                 RouteSpec.get("/v1/admin/audits/{audit}", this::auditReport).allow(Role.OPERATOR));

@@ -46,7 +46,7 @@ public final class StatusRoutes implements Feature {
     public List<RouteSpec> adminRoutes() {
         return List.of(
                 RouteSpec.show("/v1/admin/health", view::health).allow(Role.OPERATOR),
-                RouteSpec.show("/v1/admin/status", this::status).allow(Role.OPERATOR, Role.FEED),
+                RouteSpec.show("/v1/admin/status", this::status).allow(Role.OPERATOR, Role.FEED, Role.BACKUP),
                 RouteSpec.get("/v1/admin/stats", this::stats).allow(Role.OPERATOR),
                 RouteSpec.show("/v1/admin/peers", () -> Map.of("peers", view.peers()))
                         .allow(Role.OPERATOR),

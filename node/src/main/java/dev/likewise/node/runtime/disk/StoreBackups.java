@@ -126,7 +126,9 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     @Override
     public void checkHealth(HealthCheck check) {
         List<Step> backUp = List.of(check.machine()
-                .likewise("run your backup job, or back up to a directory:", "backup --to backups --yes"));
+                .likewise(
+                        "run your backup job, or back up to a directory (role backup) and move it off this machine:",
+                        "backup --to backups --yes"));
         failure().ifPresent(why -> check.raise(Alert.BACKUP_FAILED, why, backUp, check.node()));
         double age = check.metrics().value("likewise_backup_age_seconds").orElse(0);
         if (age > check.metrics().value("likewise_backup_age_limit_seconds").orElse(Double.MAX_VALUE)) {

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.http.auth.AdminCredentials.Credential;
 import dev.likewise.node.http.server.Role;
+import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +60,8 @@ class AdminCredentialsTest {
         String old = AdminCredentials.add(file, "ann", Role.FEED);
         Files.writeString(file, Files.readString(file).strip());
         String newer = AdminCredentials.add(file, "ann", Role.FEED);
+        assertThatThrownBy(() -> AdminCredentials.add(file, "ann", Role.ADMIN))
+                .hasMessageContaining("ann has the role feed");
         credentials.reload();
 
         assertThat(credentials.find(old)).isPresent();
@@ -99,11 +103,28 @@ class AdminCredentialsTest {
     }
 
     @Test
+    void restoringTheFileRestoresWhatATruncatedCopyHasRevoked() throws IOException {
+        Files.writeString(file, ANN + BOB);
+        WatchedFiles<AdminCredentials> watched = new WatchedFiles<>(List.of(file), credentials::reload);
+        Files.writeString(file, ANN + "bob oper");
+        watched.poll();
+        assertThat(credentials.find(SECOND)).isEmpty();
+
+        Files.writeString(file, ANN + BOB);
+        watched.poll();
+
+        assertThat(credentials.find(SECOND)).isPresent();
+        assertThat(watched.issue()).isEmpty();
+    }
+
+    @Test
     void aFileThatIsBeingRewrittenRevokesNothingButACommentRevokesAll() throws IOException {
         load(ANN);
 
         assertThatThrownBy(() -> load(""))
                 .hasMessageContaining("is empty; to revoke all tokens, leave a line with only #");
+        assertThat(credentials.find(FIRST)).isPresent();
+        assertThatThrownBy(() -> load(SECOND)).hasMessageContaining("1 word");
         assertThat(credentials.find(FIRST)).isPresent();
         load("#");
         assertThat(credentials.find(FIRST)).isEmpty();
@@ -116,7 +137,7 @@ class AdminCredentialsTest {
                 SECOND + "; 1 word in line 2",
                 "bob admin " + SECOND + "; no digest of a token in line 2",
                 "bob " + SECOND
-                        + " DIGEST; a role that is not one of metrics, operator, moderator, feed, gateway, admin",
+                        + " DIGEST; a role that is not one of metrics, operator, moderator, feed, gateway, backup, admin",
                 "b=b admin DIGEST; a name that is not",
                 "bob metrics DIGEST; the digest of an earlier line in line 2"
             })

@@ -151,6 +151,13 @@ class AuditLogTest {
 
             assertThat(stream.rest()).contains("event: problem", "unauthorized");
         }
+        await().until(() ->
+                entries("revoked", "credential=\"kafka\"", "role=\"feed\"").size() == 2);
+        assertThat(call(node.adminAddress(), token, "GET /v1/changes/ranges", "")
+                        .status())
+                .isEqualTo(401);
+        assertThat(entries("rejected", "credential=\"kafka\"", "path=\"/v1/changes/ranges\""))
+                .hasSize(1);
         gateway.close();
         assertThat(entries("credential=\"kafka\"", "/v1/export", "repeats=\"2\""))
                 .hasSize(1);
@@ -188,10 +195,36 @@ class AuditLogTest {
 
         assertThat(entries("completed", "user=\"mo\"", id, "filtered", "status=\"200\""))
                 .hasSize(1);
-        assertThat(entries("completed", "user=\"mo\"", id, "DELETE", "forwarded"))
+        assertThat(entries("completed", "credential=\"gw\"", "user=\"mo\"", id, "DELETE", "forwarded"))
                 .hasSize(1);
+        for (int i = 0; i < 50; i++) {
+            call(node.adminAddress(), moderator, "PUT /v1/admin/comments/" + moderator + i + "/status", verdict);
+        }
+        assertThat(entries("status=\"400\"")).singleElement().asString().contains("/v1/admin/comments/{id}/status");
         assertThat(entries("\"ann\"")).isEmpty();
         log.assertContainsNoneOf("the words of a comment", moderator);
+    }
+
+    @Test
+    void aTokenThatIsRevokedDuringItsRequestIsRecorded() throws IOException {
+        String before = Files.readString(file);
+        String token = credential("eve", Role.ADMIN);
+        try (RawClient client = new RawClient(node.adminAddress())) {
+            client.request(
+                    "POST",
+                    "/v1/admin/erasures",
+                    "Authorization: Bearer " + token,
+                    "Content-Type: application/json",
+                    "Content-Length: 2",
+                    "Expect: 100-continue");
+            assertThat(client.headResponse().status()).isEqualTo(100);
+            Files.writeString(file, before);
+            await().until(() -> entries("audit revoked", "\"eve\"").size() == 2);
+
+            assertThat(client.send("{}").response().status()).isEqualTo(401);
+        }
+        assertThat(entries("rejected", "credential=\"eve\"", "/v1/admin/erasures"))
+                .hasSize(1);
     }
 
     @Test
@@ -204,6 +237,9 @@ class AuditLogTest {
             assertThat(call(node.adminAddress(), "a-guess-at-a-token-" + i, "GET /v1/export", "", from)
                             .status())
                     .isEqualTo(401);
+            assertThat(call(node.adminAddress(), ANN, "GET /v1/export", "", from)
+                            .status())
+                    .isEqualTo(403);
             assertThat(call(node.httpAddress(), ANN + i, "GET /v1/me/likes", "", from)
                             .status())
                     .isEqualTo(401);
@@ -217,7 +253,9 @@ class AuditLogTest {
         node.close();
         assertThat(entries("rejected").size() - before).isBetween(AuditLog.KINDS_MAX, 3 * (2 * AuditLog.KINDS_MAX + 1));
         assertThat(entries("rejected", "omitted=")).hasSize(2);
-        assertThat(entries("rejected", "client=\"192.0.2.1\"", "repeats=\"1\"")).hasSize(2);
+        assertThat(entries("rejected", "client=\"192.0.2.1\"", "repeats=\"1\"").stream()
+                        .filter(line -> !line.contains("user=")))
+                .hasSize(2);
         log.assertContainsNoneOf("a-guess-at-a-token", ANN, stolen);
     }
 }

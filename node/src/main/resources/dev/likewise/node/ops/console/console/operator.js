@@ -21,7 +21,7 @@ const known = { health: null, status: null, down: null };
 
 /** Starts to show the node that served this page. */
 export async function main() {
-  if (!(await ensureAuthorized(node, "/v1/admin/health", "Use a token with the role operator or admin. Moderators sign in at /moderation."))) return;
+  if (!(await ensureAuthorized(node, "/v1/admin/health", "Moderators sign in at /moderation. Here, use a token with the role operator or admin."))) return;
   const { settings } = await node.get("/v1/admin/config");
   const facts = makeFacts();
   const replication = makeReplication();

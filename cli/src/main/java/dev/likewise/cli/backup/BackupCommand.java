@@ -59,7 +59,7 @@ public final class BackupCommand extends ClientCommand {
             paramLabel = "NAME",
             arity = "0..1",
             description = "A new name for a backup that --keep never deletes: letters, digits, '.', '_' and '-'."
-                    + " Default: CLUSTER.CELL.REGION.CLUSTER_ID/TIME-NODE.")
+                    + " Default: CLUSTER[.CELL].REGION.CLUSTER_ID/TIME-NODE.")
     String name;
 
     @Option(
@@ -89,6 +89,14 @@ public final class BackupCommand extends ClientCommand {
          * Returns the folder of the backups that retention compares. It has the cluster's id, so that a cluster that has
          * started again empty, or from a backup, does not replace the backups of its predecessor.
          */
+        /** Whether a backup of this node also protects the other one, which is otherwise left to raise its alert. */
+        boolean hasWritesOf(Source other) {
+            return equals(other)
+                    || !status.lacksWrites()
+                    || status.siblings().stream()
+                            .anyMatch(sibling -> sibling.replica().equals(other.status.replica()));
+        }
+
         String series(String clusterId) {
             return checked(status.cluster()
                     + status.cell().map(cell -> "." + cell).orElse("") + "." + status.region() + "." + clusterId);
@@ -114,8 +122,8 @@ public final class BackupCommand extends ClientCommand {
             Source first = sources.get(0);
             String description = "would back up the store of " + first.status.replica() + " to " + Text.printable(to);
             if (confirmation.isDryRun()) {
-                List<String> expired =
-                        expired(location, first.series(first.status.clusterId().orElse("")), Instant.now());
+                List<String> expired = expired(
+                        location, first, first.series(first.status.clusterId().orElse("")), Instant.now());
                 output.result(
                         new Preview(first.status.replica(), to, expired, true),
                         description + ", and delete " + Text.count(expired.size(), "older backup") + ".");
@@ -209,7 +217,11 @@ public final class BackupCommand extends ClientCommand {
         }
         AdminClient reader = source.client.withTimeout(READ_TIMEOUT);
         location.write(path, backup, file -> content(reader, backup, file));
-        all.forEach(one -> report(one, backup, Optional.empty(), output));
+        if (source.status.lacksWrites()) {
+            output.warning(node + " may lack other nodes' writes since " + Text.time(source.status.asOf())
+                    + ", so no later backup is deleted; see 'likewise status'");
+        }
+        all.stream().filter(source::hasWritesOf).forEach(one -> report(one, backup, Optional.empty(), output));
 
         long bytes = backup.files().stream().mapToLong(BackupFile::bytes).sum();
         String where = location.storage().toString().replaceFirst("/*$", "/") + path;
@@ -218,7 +230,7 @@ public final class BackupCommand extends ClientCommand {
                     + Text.printable(where) + ": " + Text.bytes(bytes));
         }
         // All of these are older than the new backup.
-        List<String> expired = expired(location, series, now);
+        List<String> expired = expired(location, source, series, now);
         for (String old : expired) {
             try {
                 location.delete(old);
@@ -236,8 +248,12 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    private List<String> expired(BackupLocation location, String series, Instant now) throws IOException {
-        return keep == null ? List.of() : location.olderThan(series, now.minus(keep));
+    /** A backup from after the source's {@code asOf} may be the only one with the writes of another node. */
+    private List<String> expired(BackupLocation location, Source source, String series, Instant now)
+            throws IOException {
+        return keep == null
+                ? List.of()
+                : location.olderThan(series, Collections.min(List.of(now.minus(keep), source.status.asOf())));
     }
 
     /** The backups from before a restore or the first split would otherwise keep erased data unnoticed. */

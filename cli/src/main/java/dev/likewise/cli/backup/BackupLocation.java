@@ -10,6 +10,7 @@ import dev.likewise.replication.wire.Chain;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -106,10 +108,21 @@ public record BackupLocation(ArchiveStorage storage) {
 
     /** Returns the paths of the complete backups in a series that are older than a time, oldest first. */
     List<String> olderThan(String series, Instant time) throws IOException {
-        return list(series, true).stream()
-                .filter(backup -> backup.time.compareTo(TIME.format(time)) < 0)
-                .map(Dated::path)
-                .toList();
+        List<String> older = new ArrayList<>();
+        for (Dated backup : list(series, true)) {
+            if (backup.time.compareTo(TIME.format(time)) < 0 && !isRenamed(backup)) {
+                older.add(backup.path);
+            }
+        }
+        return older;
+    }
+
+    /** An operator who adds a word to a backup's name wants to keep it. */
+    private boolean isRenamed(Dated backup) throws IOException {
+        byte[] manifest = storage.read(backup.path + "/" + MANIFEST).orElse(new byte[0]);
+        return new String(manifest, StandardCharsets.UTF_8)
+                .lines()
+                .anyMatch(line -> line.startsWith("replica ") && !line.contains("/" + backup.node + "/"));
     }
 
     private List<Dated> list(String series, boolean complete) throws IOException {
@@ -122,7 +135,7 @@ public record BackupLocation(ArchiveStorage storage) {
                         Boolean::logicalOr))
                 .entrySet()
                 .stream()
-                .filter(backup -> backup.getValue() == complete)
+                .filter(backup -> backup.getValue() == complete && !storage.isLink(backup.getKey().path))
                 .map(Map.Entry::getKey)
                 .sorted(Comparator.comparing(Dated::path))
                 .toList();

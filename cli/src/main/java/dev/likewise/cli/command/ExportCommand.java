@@ -39,6 +39,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -121,6 +122,9 @@ public final class ExportCommand extends ClientCommand {
 
     @Mixin
     TokenOption identity;
+
+    /** The nodes have all writes up to this time. */
+    private Instant asOf = Instant.MAX;
 
     private long lines;
     private long likes;
@@ -209,10 +213,13 @@ public final class ExportCommand extends ClientCommand {
     private String nameAndWarnIfBehind(CellNodes.Part part, Output output) {
         NodeResponse<NodeStatus> status = part.node().status();
         String name = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
-        if (!status.value().behind().isEmpty()) {
+        asOf = Collections.min(List.of(asOf, status.value().asOf()));
+        if (status.value().lacksWrites()) {
+            List<String> regions = status.value().behind();
             isBehind = true;
             output.warning(name + " is missing recent taps from "
-                    + String.join(", ", status.value().behind()) + ", so the export will not include them");
+                    + (regions.isEmpty() ? "another node" : String.join(", ", regions))
+                    + ", so the export will not include them");
         }
         return name;
     }
@@ -224,7 +231,7 @@ public final class ExportCommand extends ClientCommand {
                 .map(part -> nameAndWarnIfBehind(part, output))
                 .collect(Collectors.joining(", "));
         ExportedUser done = write(begun, out -> {
-            out.append("{\"user\":" + TextNode.valueOf(id) + ",\"as_of\":\"" + Text.time(begun) + "\",\"records\":[");
+            out.append("{\"user\":" + TextNode.valueOf(id) + ",\"as_of\":\"" + Text.time(asOf) + "\",\"records\":[");
             for (CellNodes.Part part : cells.parts()) {
                 Optional<String> cursor = Optional.empty();
                 do {
@@ -242,10 +249,13 @@ public final class ExportCommand extends ClientCommand {
             return new ExportedUser(file.toString(), lines, complete);
         });
         report(done, "exported " + Text.count(lines, "record") + " from " + names, output);
+        if (lines == 0) {
+            output.warning("nothing is stored about this user: check for a typo, because ids are case-sensitive");
+        }
         if (isBehind) {
             throw new Failure(
                     ExitCode.NO,
-                    "the export may be incomplete: repeat it when 'likewise status' reports no region as behind");
+                    "the export may be incomplete: repeat it when 'likewise status' reports no node as unreachable or behind");
         }
         return ExitCode.OK;
     }
@@ -282,7 +292,8 @@ public final class ExportCommand extends ClientCommand {
         String cursor = write(begun, out -> read(source, page -> copy(page, out), output));
         ExportedForConsumer done = new ExportedForConsumer(file.toString(), lines, cursor);
         String summary = "exported " + Text.count(done.lines(), "line") + "; continue with '" + Shell.program()
-                + " changes --of " + of + " --follow --after " + done.cursor() + "'";
+                + " changes --of " + of + " --follow --after " + done.cursor()
+                + "', with the same address as --url and token as --token-file";
         return report(done, summary, output);
     }
 

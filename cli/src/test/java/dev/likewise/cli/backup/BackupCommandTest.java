@@ -10,6 +10,7 @@ import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,6 +120,45 @@ class BackupCommandTest {
         assertThat(first).doesNotExist();
         assertThat(foreign).exists();
         List.of(newest, named, ofEurope).forEach(BackupCommandTest::assertIntact);
+    }
+
+    @Test
+    void retentionSparesRenamedAndLinkedBackups() throws IOException {
+        Path first = backUp(us, "");
+        Path renamed = Files.move(first, first.resolveSibling("20200101T000000.000Z-us-1-legal-hold"));
+        Path elsewhere = Files.move(backUp(us, ""), dir.resolve("elsewhere"));
+        Files.createSymbolicLink(first.resolveSibling("20200102T000000.000Z-us-1"), elsewhere);
+
+        backUp(us, "--keep 7d");
+
+        List.of(renamed, elsewhere).forEach(BackupCommandTest::assertIntact);
+    }
+
+    @Test
+    void theRoleBackupSuffices() throws IOException {
+        Path token = Files.writeString(dir.resolve("token"), "the-token-of-the-backup-job");
+        cluster.stop("us");
+        Node guarded =
+                cluster.start(cluster.config("us").with("admin-credentials-file", TestCredentials.of(token, "backup")));
+
+        CommandRun run = run(guarded, "--yes --keep 7d --admin-token-file " + token);
+
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        assertThat(run.err()).isEmpty();
+    }
+
+    @Test
+    void retentionKeepsBackupsThatMayHaveWritesWhichTheNodeLacks() throws Exception {
+        Node eu = cluster.start(cluster.config("eu"));
+        TestCluster.awaitTotals(200, eu);
+        await().until(() ->
+                eu.view().notReady().isEmpty() && us.view().members().active().size() == 2);
+        cluster.stop("eu");
+        Path duringOutage = backUp(us, "");
+
+        backUp(us, "--keep 0ms");
+
+        assertIntact(duringOutage);
     }
 
     @Test

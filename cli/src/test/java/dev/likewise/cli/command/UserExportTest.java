@@ -29,6 +29,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code likewise export --user} against real nodes. {@code RelationSchemaTest} compares it with erasure. */
 @Slow
@@ -179,17 +181,18 @@ class UserExportTest {
         }
     }
 
-    @Test
-    void exportFromANodeThatLacksARegionIsMarkedAsIncomplete() {
+    @ParameterizedTest
+    @CsvSource({"eu, eu-1, eu, eu", "us, us-2, us-2, another node"})
+    void exportFromANodeThatLacksAMemberIsMarkedAsIncomplete(String region, String name, String key, String missing) {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
-            Node eu = cluster.start(cluster.config("eu"));
-            await().until(() -> eu.view().notReady().isEmpty() && run(us).exitCode() == 0);
-            cluster.stop("eu");
+            Node other = cluster.start(cluster.config(region, name));
+            await().until(() -> other.view().notReady().isEmpty() && run(us).exitCode() == 0);
+            cluster.stop(key);
 
             CommandRun run = await().until(() -> run(us), last -> last.exitCode() != 0);
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(run.err()).contains("is missing recent taps from eu");
+            assertThat(run.err()).contains("is missing recent taps from " + missing);
             assertThat(run.out()).endsWith("\"complete\":false}\n");
         }
     }

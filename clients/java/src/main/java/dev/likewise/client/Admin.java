@@ -58,7 +58,12 @@ public final class Admin {
             long pendingShards,
             Tombstones tombstones,
             AuditSummary audit)
-            implements ServerStatus {}
+            implements ServerStatus {
+        /** Whether some member's writes of the last ten seconds or more may be missing, as during an outage. */
+        public boolean lacksWrites() {
+            return !behind.isEmpty() || asOf.plusSeconds(10).isBefore(startedAt.plusMillis(uptimeMs));
+        }
+    }
 
     /** The numbers of active and retired replicas. */
     public record MemberCounts(long active, long retired) {}

@@ -44,6 +44,11 @@ public interface ArchiveStorage extends AutoCloseable {
     /** Deletes those of the files that exist, and any leftovers from an interrupted {@link #create} of them. */
     void delete(List<String> names) throws IOException;
 
+    /** Whether a folder is a symbolic link, whose content is elsewhere. */
+    default boolean isLink(String folder) {
+        return false;
+    }
+
     @Override
     void close();
 }

@@ -134,6 +134,11 @@ record Directory(Path root) implements ArchiveStorage {
         }
     }
 
+    @Override
+    public boolean isLink(String folder) {
+        return Files.isSymbolicLink(root.resolve(folder));
+    }
+
     /** Removes folders that have become empty. A symbolic link to a folder belongs to the operator and is kept. */
     private void prune(Path folder) throws IOException {
         try {

@@ -10,6 +10,7 @@ import dev.likewise.node.http.server.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -56,7 +57,7 @@ public final class CredentialCommand extends BaseCommand {
             if (Files.exists(file) && Files.exists(STANDARD_OUTPUT) && Files.isSameFile(file, STANDARD_OUTPUT)) {
                 throw Failure.usage("the output is redirected to --file: redirect it to a file for the token instead");
             }
-            String token = AdminCredentials.add(file, name, granted);
+            String token = AdminCredentials.add(file, name, granted, Instant.now());
             output.result(new Result(name, role, token), token);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {

@@ -61,11 +61,12 @@ public final class AdminCredentials {
     /**
      * Generates a token and appends its line to a file, which is created if necessary. Blocks.
      *
+     * @param now is noted in the line, so that an operator can tell the older line of a rotation
      * @return the token, which cannot be recovered from the file
      * @throws IllegalArgumentException if the name is invalid
      * @throws IOException if the file cannot be written, or has other content
      */
-    public static String add(Path path, String name, Role role) throws IOException {
+    public static String add(Path path, String name, Role role, Instant now) throws IOException {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("name: '" + name + "' (expected: " + NAME_EXPECTED + ")");
         }
@@ -86,7 +87,7 @@ public final class AdminCredentials {
         Files.writeString(
                 path,
                 start + name + " " + role.label() + " " + digestOf(token) + " # added "
-                        + Instant.now().truncatedTo(ChronoUnit.SECONDS) + "\n",
+                        + now.truncatedTo(ChronoUnit.SECONDS) + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
         return token;

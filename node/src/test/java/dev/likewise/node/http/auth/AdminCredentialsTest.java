@@ -10,6 +10,7 @@ import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,10 +58,10 @@ class AdminCredentialsTest {
 
     @Test
     void addedTokensAreValidTogetherAndAreNotInTheFile() throws IOException {
-        String old = AdminCredentials.add(file, "ann", Role.FEED);
+        String old = AdminCredentials.add(file, "ann", Role.FEED, Instant.EPOCH);
         Files.writeString(file, Files.readString(file).strip());
-        String newer = AdminCredentials.add(file, "ann", Role.FEED);
-        assertThatThrownBy(() -> AdminCredentials.add(file, "ann", Role.ADMIN))
+        String newer = AdminCredentials.add(file, "ann", Role.FEED, Instant.EPOCH);
+        assertThatThrownBy(() -> AdminCredentials.add(file, "ann", Role.ADMIN, Instant.EPOCH))
                 .hasMessageContaining("ann has the role feed");
         credentials.reload();
 
@@ -73,7 +74,7 @@ class AdminCredentialsTest {
     void nothingIsAddedToAnotherKindOfFile() throws IOException {
         Files.writeString(file, FIRST);
 
-        assertThatThrownBy(() -> AdminCredentials.add(file, "ann", Role.ADMIN))
+        assertThatThrownBy(() -> AdminCredentials.add(file, "ann", Role.ADMIN, Instant.EPOCH))
                 .hasMessageContaining("1 word in line 1");
         assertThat(file).hasContent(FIRST);
     }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,7 +41,8 @@ class AuditLogTest {
     void start(@TempDir Path dir) throws IOException {
         log = new CapturedLog();
         file = dir.resolve("credentials");
-        Path token = Files.writeString(dir.resolve("token"), AdminCredentials.add(file, "gw", Role.GATEWAY));
+        Path token =
+                Files.writeString(dir.resolve("token"), AdminCredentials.add(file, "gw", Role.GATEWAY, Instant.EPOCH));
         String secret =
                 Files.writeString(dir.resolve("secret"), TestTokens.SECRET).toString();
         cells = new TestCells(dir);
@@ -82,7 +84,7 @@ class AuditLogTest {
 
     /** Adds a credential while both processes run, and waits until they have it. */
     private String credential(String name, Role role) throws IOException {
-        String token = AdminCredentials.add(file, name, role);
+        String token = AdminCredentials.add(file, name, role, Instant.EPOCH);
         for (InetSocketAddress port : List.of(node.adminAddress(), gateway.adminAddress())) {
             await().until(() -> call(port, token, "GET /metrics", "").status() != 401);
         }

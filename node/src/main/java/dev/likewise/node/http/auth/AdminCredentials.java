@@ -48,7 +48,11 @@ public final class AdminCredentials {
     private final Map<String, String> names = new ConcurrentHashMap<>();
 
     /** One line of the file. */
-    record Credential(String name, Role role, String digest) {}
+    record Credential(String name, Role role, String digest) {
+        private String line() {
+            return name + " " + role.label() + " " + digest;
+        }
+    }
 
     /** Creates an instance that has no credentials until it is {@linkplain #reload loaded}. */
     AdminCredentials(Path path) {
@@ -86,7 +90,7 @@ public final class AdminCredentials {
         String start = old.isBlank() ? HEADER : old.endsWith("\n") ? "" : "\n";
         Files.writeString(
                 path,
-                start + name + " " + role.label() + " " + digestOf(token) + " # added "
+                start + new Credential(name, role, digestOf(token)).line() + " # added "
                         + now.truncatedTo(ChronoUnit.SECONDS) + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
@@ -115,8 +119,8 @@ public final class AdminCredentials {
     /**
      * Reads the file. Blocks.
      *
-     * @throws KeyFileException if it is unusable. It then grants nothing new, but the credentials whose lines are gone
-     *     are revoked, so that a mistake in one line neither locks anyone out nor keeps a leaked token valid.
+     * @throws KeyFileException if it is unusable. Only the credentials whose lines are unchanged then remain, so that a
+     *     mistake neither locks everyone out nor undoes a revocation or a demotion.
      */
     synchronized AdminCredentials reload() throws KeyFileException {
         String text = new String(file.read(), StandardCharsets.ISO_8859_1);
@@ -124,8 +128,9 @@ public final class AdminCredentials {
             // A shell empties a file before it writes the new content.
             throw file.invalid("is empty; to revoke all tokens, leave a line with only #", null);
         }
-        List<String> lines =
-                text.lines().map(line -> line.replaceFirst("#.*", "").strip()).toList();
+        List<String> lines = text.lines()
+                .map(line -> line.replaceFirst("#.*", "").strip().replaceAll("\\s+", " "))
+                .toList();
         try {
             byDigest = parse(lines);
             byDigest.forEach((digest, credential) -> names.put(digest, credential.name()));
@@ -136,7 +141,7 @@ public final class AdminCredentials {
                 throw e;
             }
             byDigest = byDigest.values().stream()
-                    .filter(old -> lines.stream().anyMatch(line -> line.contains(old.digest())))
+                    .filter(old -> lines.contains(old.line()))
                     .collect(Collectors.toUnmodifiableMap(Credential::digest, old -> old));
             throw e;
         }
@@ -149,7 +154,7 @@ public final class AdminCredentials {
             if (lines.get(i).isEmpty()) {
                 continue;
             }
-            String[] words = lines.get(i).split("\\s+", -1);
+            String[] words = lines.get(i).split(" ", -1);
             String issue = null;
             if (words.length != 3) {
                 issue = words.length + (words.length == 1 ? " word" : " words");
@@ -164,7 +169,7 @@ public final class AdminCredentials {
             }
             if (issue != null) {
                 throw file.invalid(
-                        "has " + issue + " in line " + (i + 1) + ", so only deletions of lines take effect", null);
+                        "has " + issue + " in line " + (i + 1) + ", so only the unchanged lines remain valid", null);
             }
             parsed.put(words[2], new Credential(words[0], Role.of(words[1]).orElseThrow(), words[2]));
         }

@@ -92,15 +92,27 @@ class AdminCredentialsTest {
     }
 
     @Test
-    void aMistakeInOneLineNeitherLocksItOutNorKeepsARemovedTokenValid() throws IOException {
+    void aMistakeInOneLineNeitherLocksOutAnotherNorKeepsARemovedTokenValid() throws IOException {
         load(ANN + BOB);
 
-        assertThatThrownBy(() -> load("#" + ANN + BOB.replace("operator", "oprator") + line("eve", "admin", FIRST + 1)))
+        assertThatThrownBy(() -> load("#" + ANN + "cy oprator\n" + BOB + line("eve", "admin", FIRST + 1)))
                 .hasMessageContaining("in line 2");
 
         assertThat(credentials.find(FIRST)).isEmpty();
         assertThat(credentials.find(SECOND).map(Credential::role)).hasValue(Role.OPERATOR);
         assertThat(credentials.find(FIRST + 1)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"oprator, ''", "operator, a mistake elsewhere"})
+    void aDemotionInAFileWithAMistakeRevokesTheOldRole(String role, String lastLine) throws IOException {
+        load(ANN + BOB);
+
+        assertThatThrownBy(() -> load(ANN.replace("admin", role) + BOB + lastLine))
+                .hasMessageContaining("only the unchanged lines remain valid");
+
+        assertThat(credentials.find(FIRST)).isEmpty();
+        assertThat(credentials.find(SECOND)).isPresent();
     }
 
     @Test

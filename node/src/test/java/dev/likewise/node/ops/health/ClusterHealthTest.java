@@ -118,6 +118,10 @@ class ClusterHealthTest {
                     "form .bad", "The node rejected the last token: the token is not in admin-credentials-file.");
             browser.find("#token").sendKeys(TOKEN, Keys.ENTER);
             browser.awaitText(".headline", "Healthy");
+            browser.find("nav a:last-child").click();
+            browser.awaitText("form label", "Likewise requires a token for this page");
+            browser.find("#token").sendKeys(TOKEN, Keys.ENTER);
+            browser.awaitText(".headline", "Healthy");
 
             TestCluster.failBackup(us, "monday is not a directory");
             browser.awaitText(".headline", "the last backup of us/us-1 failed");

@@ -1,7 +1,7 @@
 // The moderation page on a node's admin port: the comments that await review, oldest first.
 import { h, masthead, plural, text } from "./dom.js";
 import { id, clientFor } from "./net.js";
-import { ensureAuthorized } from "./token.js";
+import { ensureAuthorized, withSignOut } from "./token.js";
 
 const PAGE = 20;
 const EMPTY_POLL_MS = 5000;
@@ -29,7 +29,7 @@ export async function main() {
   document.title = "Moderation \u00b7 Likewise";
   const hint = "Use a token with the role moderator, or one from your identity provider with the scope moderate.";
   if (!(await ensureAuthorized(node, "/v1/admin/comments/queue?limit=1", hint))) return;
-  const bar = masthead("Moderation", { Health: "/" });
+  const bar = withSignOut(masthead("Moderation", { Health: "/" }));
   const help = h("p", { className: "muted", text: "Oldest first. Approve shows a comment to everybody, Filter only to its author. Delete removes it permanently." });
   document.body.append(bar, h("main", { className: "queue" }, h("div", {}, heading, help), list, empty, errorLine, more, statusLine));
   await read();

@@ -7,7 +7,7 @@ import { clientFor, every, id } from "./net.js";
 import { makeReplication } from "./replication.js";
 import { linkedTo, makeMembers, stateOf } from "./retire.js";
 import { tabs } from "./tabs.js";
-import { ensureAuthorized } from "./token.js";
+import { ensureAuthorized, withSignOut } from "./token.js";
 import { makeTrends } from "./trends.js";
 
 const POLL_MS = 1000;
@@ -43,7 +43,7 @@ export async function main() {
   addEventListener("hashchange", () => showTab(tab()));
   const details = h("section", { className: "tools", ariaLabel: "Details" }, ...elements);
   const side = h("div", { className: "side" }, h("section", {}, health.nodes), facts.element);
-  document.body.append(makeBar(settings), h("main", { className: "operator" }, health.element, trends.element, side, details));
+  document.body.append(withSignOut(makeBar(settings)), h("main", { className: "operator" }, health.element, trends.element, side, details));
   // Two loops, so that slow details never delay the health summary.
   every(() => POLL_MS, async () => {
     await pollHealth();

@@ -21,7 +21,7 @@ export async function ensureAuthorized(node, path, hint) {
       token.set(input.value.trim());
       location.reload();
     } },
-    h("label", { htmlFor: "token", text: "This page requires a token" }),
+    h("label", { htmlFor: "token", text: "Likewise requires a token for this page" }),
     input,
     token.get() ? h("p", { className: "bad", role: "alert", text: `The node rejected the last token: ${reason}.` }) : null,
     h("p", { className: "muted", text: hint + " It is stored for this tab only." }),
@@ -30,4 +30,10 @@ export async function ensureAuthorized(node, path, hint) {
   document.body.append(form);
   input.focus();
   return false;
+}
+
+/** Adds a link that forgets the token to a masthead, if the page uses one. Returns the masthead. */
+export function withSignOut(bar) {
+  if (token.get()) bar.lastChild.append(h("a", { href: location.pathname, text: "Sign out", onclick: () => token.set("") }));
+  return bar;
 }

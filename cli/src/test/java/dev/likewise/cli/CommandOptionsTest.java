@@ -164,6 +164,7 @@ class CommandOptionsTest {
                 "restore a/b --s3-path-style --data d | --s3-path-style has no effect",
                 "backup verify a/b --ca-file c | --ca-file has no effect",
                 "export --user ann --url http://a | --url has no effect",
+                "export ann.csv --user ann | expected: a name with .json",
                 "backup --to a --s3-region b | --s3-region has no effect",
                 "backup monday --to a --keep 7d | --keep has no effect",
                 "import f --s3-region r --admin NODE | --s3-region has no effect without an s3:// archive",

@@ -85,10 +85,6 @@ public final class BackupCommand extends ClientCommand {
     AdminOptions admins;
 
     private record Source(AdminClient client, NodeStatus status) {
-        /**
-         * Returns the folder of the backups that retention compares. It has the cluster's id, so that a cluster that has
-         * started again empty, or from a backup, does not replace the backups of its predecessor.
-         */
         /** Whether a backup of this node also protects the other one, which is otherwise left to raise its alert. */
         boolean hasWritesOf(Source other) {
             return equals(other)
@@ -97,6 +93,10 @@ public final class BackupCommand extends ClientCommand {
                             .anyMatch(sibling -> sibling.replica().equals(other.status.replica()));
         }
 
+        /**
+         * Returns the folder of the backups that retention compares. It has the cluster's id, so that a cluster that has
+         * started again empty, or from a backup, does not replace the backups of its predecessor.
+         */
         String series(String clusterId) {
             return checked(status.cluster()
                     + status.cell().map(cell -> "." + cell).orElse("") + "." + status.region() + "." + clusterId);

@@ -2,7 +2,6 @@ package dev.likewise.cli.backup;
 
 import dev.likewise.cli.consumer.archive.ArchiveStorage;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Admin.Backup;
 import dev.likewise.client.Admin.BackupFile;
 import dev.likewise.common.PrivateFiles;
@@ -181,7 +180,7 @@ public record BackupLocation(ArchiveStorage storage) {
             String below = all.stream()
                     .filter(name -> name.endsWith("/" + MANIFEST))
                     .sorted()
-                    .map(name -> "\n  " + Text.printable(storage + name.substring(0, name.lastIndexOf('/'))))
+                    .map(name -> " " + storage + name.substring(0, name.lastIndexOf('/')))
                     .collect(Collectors.joining());
             throw Failure.usage(storage + " is not a complete backup: specify "
                     + (below.isEmpty() ? "s3://BUCKET to list the backups in a bucket" : "one of" + below));

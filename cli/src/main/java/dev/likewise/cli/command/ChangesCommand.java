@@ -32,6 +32,8 @@ import picocli.CommandLine.Option;
             "A line holds a state, not a difference. Each page is followed by a line with only a cursor, which is valid"
                     + " at every node. To continue later, pass the last cursor that you handled to --after.",
             "",
+            "For a token with the role feed, specify the admin port as --url.",
+            "",
             "--follow waits for a node that restarts, and neither misses nor repeats changes. If the node no longer has"
                     + " the changes after the cursor, the command exits with status 4: ask another node, or start again"
                     + " with 'likewise export'. If another cluster takes the node's place, --follow waits until the"

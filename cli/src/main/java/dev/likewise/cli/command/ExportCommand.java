@@ -144,6 +144,9 @@ public final class ExportCommand extends ClientCommand {
         }
         if (user != null) {
             rejectUnless(false, "with --user", "--of", "--scratch", "--escape-formulas", "--url", "--token-file");
+            if (file.toString().matches("(?i).*\\.(csv|ndjson|jsonl)(\\.gz)?")) {
+                throw Failure.usage("FILE: " + file + " (expected: a name with .json, which --user writes)");
+            }
             return forUser(checkId("--user", user), Instant.now(), output);
         }
         if (of != null && scratch != null) {

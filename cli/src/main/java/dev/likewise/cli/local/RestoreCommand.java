@@ -43,7 +43,7 @@ public final class RestoreCommand extends BaseCommand {
     @Parameters(
             paramLabel = "BACKUP",
             description =
-                    "The directory of a backup, or s3://BUCKET/PATH, which is downloaded into --data first; a PATH"
+                    "The directory of a backup, or s3://BUCKET/PATH, which is downloaded into --data first. A location"
                             + " above the backups lists them. If all members wait for each other, it can also be a quarantined"
                             + " store: DIR/quarantined/INCARNATION.")
     String source;

@@ -36,8 +36,8 @@ import picocli.CommandLine.Parameters;
 public final class VerifyBackupCommand extends BaseCommand {
     @Parameters(
             paramLabel = "BACKUP",
-            description = "The directory of a backup or of a quarantined store, or s3://BUCKET/PATH; a PATH above the"
-                    + " backups lists them.")
+            description = "The directory of a backup or of a quarantined store, or s3://BUCKET/PATH. A location above"
+                    + " the backups lists them.")
     String source;
 
     @Mixin

@@ -168,7 +168,9 @@ class BucketBackupTest {
         assertThat(run("restore " + partial + " --only-member --yes --data " + dir.resolve("new"))
                         .err())
                 .contains("is not a complete backup");
-        assertThat(run("backup verify s3://cold/backups").err()).contains(good).doesNotContain(partial);
+        assertThat(run("backup verify s3://cold/backups").err())
+                .contains(" " + good)
+                .doesNotContain(partial, "\uFFFD");
         await().until(() -> us.view().health().headline().equals("the last backup of us/us-1 failed"));
 
         String next = backUp();

@@ -164,13 +164,19 @@ class RestoreCommandTest {
 
     @Test
     void invalidBackupIsRejected() throws IOException {
-        CommandRun run = CommandRun.of("restore", "--yes", dir.toString(), "--data", dir + "/again");
+        Path above = Files.createDirectory(dir.resolve("above"));
+        CommandRun run = CommandRun.of("restore", "--yes", above.toString(), "--data", dir + "/again");
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err())
                 .isEqualTo(
-                        "likewise: '" + dir
+                        "likewise: '" + above
                                 + "' is not a backup (it has no file 'backup'): specify a directory created by 'likewise backup'\n");
+        Path scheduled = Files.createDirectories(above.resolve("series/monday"));
+        Files.createFile(scheduled.resolve("backup"));
+        Files.createDirectories(above.resolve("series/incomplete/db"));
+        assertThat(CommandRun.of("backup", "verify", above.toString()).err())
+                .endsWith("specify one of " + scheduled + "\n");
         assertThat(Files.exists(dir.resolve("again"))).isFalse();
         assertThat(CommandRun.of("restore", "--yes", dir.toString()).err())
                 .isEqualTo("likewise: --data is missing: see 'likewise restore --help'\n");

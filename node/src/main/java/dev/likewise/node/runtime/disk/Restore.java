@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Restores a backup or a quarantined store into a data directory. The data either becomes a new cluster with
@@ -138,8 +139,21 @@ public final class Restore {
     }
 
     private static DiskException notABackup(Path dir, String reason) {
-        return DiskException.rejected(
-                "'" + dir + "' is not a backup (" + reason + "): specify a directory created by 'likewise backup'");
+        List<String> below = backupsBelow(dir);
+        return DiskException.rejected("'" + dir + "' is not a backup (" + reason + "): specify "
+                + (below.isEmpty() ? "a directory created by 'likewise backup'" : "one of " + String.join(" ", below)));
+    }
+
+    /** Scheduled backups are two levels below the directory that the operator has chosen. */
+    private static List<String> backupsBelow(Path dir) {
+        try (Stream<Path> all = Files.walk(dir, 2)) {
+            return all.filter(one -> !one.equals(dir) && Files.isRegularFile(one.resolve(BackupManifest.FILE)))
+                    .map(Path::toString)
+                    .sorted()
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            return List.of();
+        }
     }
 
     private static Source source(Path backup) {

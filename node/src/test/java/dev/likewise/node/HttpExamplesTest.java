@@ -41,6 +41,7 @@ class HttpExamplesTest {
         masks.put("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z", "TIME");
         masks.put("\"cluster_id\":\"[0-9a-f]{16}\"", "\"cluster_id\":\"ID\"");
         masks.put("Likewise-Session: \\S+", "Likewise-Session: TOKEN");
+        masks.put("(X-Request-Id: |\"request_id\":\")[0-9a-f]{16}", "$1ID");
         masks.put("Content-Length: \\d+", "Content-Length: N");
         masks.put("Date: [^\\r\\n]+", "Date: DATE");
         masks.put("\"next_cursor\":\"[A-Za-z0-9_-]+\"", "\"next_cursor\":\"CURSOR\"");

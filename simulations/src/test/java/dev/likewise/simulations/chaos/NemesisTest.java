@@ -56,8 +56,8 @@ class NemesisTest {
         });
 
         assertThat(lines).hasSize(2);
-        assertThat(lines.get(0)).contains("\"entry\":\"fault\"", "\"clocks\":\"SKEWED\"");
-        assertThat(lines.get(1)).contains("\"entry\":\"anomaly\"", "skew: java.io.IOException: no such process");
+        assertThat(lines.get(0)).contains("\"entry\":\"FaultInjected\"", "\"clocks\":\"SKEWED\"");
+        assertThat(lines.get(1)).contains("\"entry\":\"Anomaly\"", "skew: java.io.IOException: no such process");
         assertThat(progress).containsExactly("skew us");
     }
 }

@@ -131,6 +131,22 @@ final class IdentityScenarios extends Scenarios {
         convergeTo(3);
     }
 
+    @Script("one side of a conflict erases a user, who then likes a post on the other side")
+    void otherSideOutlivesAnErasure() {
+        startWithDisasters(purged(2));
+        Erasure erasure = ErasureScenarios.USER;
+        likeEverywhere("stays", "x");
+        cluster.isolate(0);
+        List.of(0, 1).forEach(node -> cluster.retire(node, cluster.world.node(1 - node).id));
+        cluster.world.node(0).process().eraser.request(erasure);
+        await("the erasure completes", () -> cluster.world.erasures.isCompleted(erasure));
+        new FeatureWorkload(cluster.world).like(cluster.world.node(1), "other", erasure.id());
+        cluster.run(200);
+        // This moves the horizon, and with it the recovered proof, past the like.
+        unlikeAndPurge(1, "x");
+        convergeTo(1);
+    }
+
     @Script("a node is rolled back to before an unlike and an erasure, and retires its peer")
     void olderCopyRetiresTheOthers() {
         startWithDisasters(trimmedAndPurged(2, 100));

@@ -37,8 +37,9 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
     }
 
     /**
-     * Reopens each erasure that was completed without the cluster, if the cluster still has data that it covers. Only the
-     * proof remains of it, so this searches the whole store for the id.
+     * Reopens each erasure that was completed without the cluster, if the cluster has data of its id. As after a
+     * partition, that includes what was written before the request arrived. Only the proof remains of the erasure, so
+     * this searches the whole store for the id.
      */
     @Override
     public List<LostWrites.LostWrite> firstWrites(NodeStore current) {
@@ -48,9 +49,8 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
             readable(current, shard).forEachRegister((key, stored) -> {
                 LwwRegister held = stored.register();
                 for (Erasure erasure : held.present() ? Erasure.namedBy(key, held) : List.<Erasure>of()) {
-                    LwwRegister proof = proofs.get(erasure.proof());
-                    if (proof != null && held.since().compareTo(proof.stamp().time()) <= 0) {
-                        proofs.remove(erasure.proof());
+                    LwwRegister proof = proofs.remove(erasure.proof());
+                    if (proof != null) {
                         requests.add(new LostWrites.LostWrite(erasure.requestKey(), proof, LostWrites.Finding.NEWER));
                     }
                 }

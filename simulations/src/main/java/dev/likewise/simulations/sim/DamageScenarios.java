@@ -103,6 +103,29 @@ final class DamageScenarios extends Scenarios {
         convergeTo(1);
     }
 
+    @Script("a damaged node meets a new one, which has joined a node that was retired before a purge")
+    void newNodeJoinsAnOlderCopy() {
+        startWithDisasters(purged(3));
+        likeEverywhere("stays", "x");
+        ReplicaId current = cluster.world.node(0).id;
+        ReplicaId older = cluster.world.node(1).id;
+        cluster.isolate(1);
+        cluster.lose(2);
+        List.of(1, 2).forEach(node -> cluster.retire(0, cluster.world.node(node).id));
+        unlikeAndPurge(0, "x");
+        cluster.healLinks();
+        await(
+                "the older copy retires itself",
+                () -> cluster.world.node(1).process().members().isRetired(older));
+        damage(0, Kind.FOUND);
+        cluster.restartEmpty(2, StartMode.JOINING);
+        cluster.run(LIMIT_MILLIS);
+        cluster.require("the new node has the older copy", cluster.count(2) == 2);
+        cluster.require(
+                "the damaged node keeps its store", cluster.world.node(0).id.equals(current));
+        convergeTo(1);
+    }
+
     @Script("a restored copy reaches a node that was damaged before it met its own cluster")
     void strangerDialsADamagedNode() {
         startWithDisasters(purged(2));

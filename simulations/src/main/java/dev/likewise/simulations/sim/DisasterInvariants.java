@@ -172,6 +172,12 @@ final class DisasterInvariants implements World.Checker {
         return node.isInAccidentalCluster() || sourcesOf(node.id).stream().anyMatch(this::isSuspect);
     }
 
+    /** Whether a node may lack a purged removal. A retired replica that continues as the last copy keeps its gaps. */
+    boolean mayBeOutdated(SimNode node) {
+        return sourcesOf(node.id).stream()
+                .anyMatch(source -> isSuspect(source) || world.identity.lastCopies.contains(source));
+    }
+
     /** Returns a replica, its donors and theirs, whose gaps it inherits. */
     private Set<ReplicaId> sourcesOf(ReplicaId replica) {
         Set<ReplicaId> sources = new HashSet<>(Set.of(replica));
@@ -313,9 +319,7 @@ final class DisasterInvariants implements World.Checker {
     /** Such a node never received the removal, which must still take effect once the two sides have been merged. */
     private boolean hasDivergedBefore(SimNode node, int shard, StoredRegister tombstone) {
         ReplicaId origin = tombstone.register().stamp().replica();
-        // A retired replica that continues as the last copy keeps its gaps under its new id.
-        return sourcesOf(node.id).stream()
-                        .anyMatch(source -> isSuspect(source) || world.identity.lastCopies.contains(source))
+        return mayBeOutdated(node)
                 && node.store().shard(shard).state().applied().seq(origin) < tombstone.tombstoneSeq();
     }
 

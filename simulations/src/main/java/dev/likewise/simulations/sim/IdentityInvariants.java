@@ -74,9 +74,9 @@ final class IdentityInvariants {
         for (SimNode other : completeMembersOf(node.cluster())) {
             if (node.process().isDamaged()
                     && other.damage.isIntact()
-                    && !lastCopies.contains(other.id)
                     && world.checker instanceof DisasterInvariants disasters
-                    && !disasters.isSuspect(other)
+                    && !other.isInAccidentalCluster()
+                    && !disasters.mayBeOutdated(other)
                     && !disasters.isSuspect(node)) {
                 throw new InvariantViolation(
                         "with an intact member, damage is repaired without an operator",

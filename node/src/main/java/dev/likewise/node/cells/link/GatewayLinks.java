@@ -244,6 +244,12 @@ public final class GatewayLinks implements Feature, CountWatch {
         private final List<Future<?>> timers = new ArrayList<>();
         private volatile UserRange subscribedRange = UserRange.NONE;
         private volatile WebSocket socket;
+
+        // The node's as_of, up to which all changes are due or pushed, are queued as pushes, and have been sent.
+        private volatile Instant dueUntil = Instant.EPOCH;
+        private volatile Instant queuedUntil = Instant.EPOCH;
+        private Instant sentUntil = Instant.EPOCH;
+
         private MemberTable sentMembers = MemberTable.EMPTY;
         private boolean statusDue = true;
         private boolean ended;
@@ -418,12 +424,14 @@ public final class GatewayLinks implements Feature, CountWatch {
         }
 
         private void tick() {
+            Instant asOf = backend.view().freshness().asOf();
             for (Subject subject : List.copyOf(recent.keySet())) {
                 if (!recent.remove(subject, false)) {
                     recent.put(subject, false);
                     due.add(subject);
                 }
             }
+            dueUntil = asOf;
             if (due.size() + dueLikes.size() > UNSENT_MAX) {
                 close("the gateway reads too slowly");
             }
@@ -445,6 +453,7 @@ public final class GatewayLinks implements Feature, CountWatch {
 
         private void push() {
             UserRange range = subscribedRange;
+            Instant until = dueUntil;
             Optional<Reads> reads = backend.cell().reads(range);
             try {
                 // If there are no reads, the map has changed, and the gateway will resubscribe with its new range.
@@ -452,6 +461,9 @@ public final class GatewayLinks implements Feature, CountWatch {
                 if (reads.isPresent()) {
                     pushes.add(push);
                     scheduleFlush();
+                }
+                if (push.getSubjects().getRelationsCount() < PUSH_PARTS_MAX) {
+                    queuedUntil = until;
                 }
             } catch (StoreException e) {
                 close("the store could not be read");
@@ -544,7 +556,7 @@ public final class GatewayLinks implements Feature, CountWatch {
                     .setNotReady(view.notReady().orElse(""))
                     .setNotReadable(view.notReadable().orElse(view.isJoining() ? "joining" : ""))
                     .setTapAgeLimitMillis(view.tapAgeLimitMillis())
-                    .setAsOfMicros(ChronoUnit.MICROS.between(Instant.EPOCH, freshness.asOf()))
+                    .setAsOfMicros(ChronoUnit.MICROS.between(Instant.EPOCH, asOfOfPushes(freshness.asOf())))
                     .addAllBehind(freshness.behind())
                     .putAllLagMillis(freshness.lagMillis())
                     .putAllSharedSettings(settings.values());
@@ -555,6 +567,15 @@ public final class GatewayLinks implements Feature, CountWatch {
                 status.setMembers(CellFrames.bytes(Canonical.MEMBER_TABLE, members));
             }
             return status;
+        }
+
+        /** Holds back the node's {@code as_of} until its changes are sent, because gateways date pushed parts by it. */
+        private Instant asOfOfPushes(Instant asOf) {
+            Instant queued = recent.isEmpty() && due.isEmpty() && !pushing.get() ? asOf : queuedUntil;
+            if (pushes.isEmpty() && queued.isAfter(sentUntil)) {
+                sentUntil = queued;
+            }
+            return sentUntil.isBefore(asOf) ? sentUntil : asOf;
         }
 
         private void close(String reason) {

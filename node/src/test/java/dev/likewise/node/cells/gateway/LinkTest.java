@@ -7,6 +7,7 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
@@ -25,8 +26,11 @@ import dev.likewise.replication.proto.ElementsCall;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedTap;
+import dev.likewise.replication.proto.Push;
 import dev.likewise.replication.proto.ReadCall;
 import dev.likewise.replication.proto.Replies;
+import dev.likewise.replication.proto.SubscribeCall;
+import dev.likewise.replication.proto.SubscriptionChange;
 import dev.likewise.replication.proto.WriteCall;
 import dev.likewise.replication.wire.CellFrames;
 import dev.likewise.testkit.Waits;
@@ -39,6 +43,9 @@ import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -57,6 +64,7 @@ class LinkTest implements WebSocket.Listener {
     private final BlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
     private final ByteArrayOutputStream message = new ByteArrayOutputStream();
     private WebSocket socket;
+    private volatile long pushedCount;
 
     @Override
     public CompletionStage<?> onBinary(WebSocket from, ByteBuffer data, boolean last) {
@@ -72,7 +80,15 @@ class LinkTest implements WebSocket.Listener {
     }
 
     private Replies next() throws Exception {
-        return Replies.parseFrom(messages.poll(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        Replies replies = Replies.parseFrom(messages.poll(Waits.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        for (Push push : replies.getPushesList()) {
+            if (PartFrames.subjects(push.getSubjects()).contains(Subject.post("p"))) {
+                pushedCount = new PartFrames.Decoder(push.getParts(), ReplicaId::parseEntry)
+                        .nextCounter()
+                        .count();
+            }
+        }
+        return replies;
     }
 
     private CallReply call(long untilNanos, Call.Builder call) throws Exception {
@@ -154,6 +170,34 @@ class LinkTest implements WebSocket.Listener {
                 .setWrite(WriteCall.newBuilder()
                         .setKey(CellFrames.bytes(key))
                         .setTap(ForwardedTap.newBuilder().setLike(true)));
+    }
+
+    /** Otherwise a node that pauses before its next push leaves the gateway with an old count under a new date. */
+    @Test
+    void asOfNeverOvertakesAPush(@TempDir Path dir) throws Exception {
+        try (TestCells cells = new TestCells(dir)) {
+            nodeWithGatewayLink(cells, dir, "none");
+            call(Call.newBuilder()
+                    .setId(1)
+                    .setSubscribe(SubscribeCall.newBuilder()
+                            .setIntervalMillis(3_000)
+                            .addTopics(SubscriptionChange.newBuilder()
+                                    .setTopic("POST")
+                                    .setId("p")
+                                    .setSubscribed(true))));
+            // The first change is pushed at once, and the second waits for the end of the interval.
+            call(write(RegisterKey.like("p", "ann")));
+            while (pushedCount < 1) {
+                next();
+            }
+            call(write(RegisterKey.like("p", "bob")));
+            long likedMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+
+            await().pollInterval(Duration.ofMillis(1))
+                    .until(() -> next().getStatus().getAsOfMicros() > likedMicros);
+
+            assertThat(pushedCount).isEqualTo(2);
+        }
     }
 
     @ParameterizedTest

@@ -4434,7 +4434,7 @@ components:
       description: >-
         A like or an unlike has `post`, `user` and `liked`. A change of a named relation has `relation`, `target_type`,
         `target`, `user` and `active`. Any other register has `relation_id`, `subject`, `element` and `present`.
-        With `of=counts`, a line has only `post` and `count`.
+        Comments, replies and their likes also have `post`. With `of=counts`, a line has only `post` and `count`.
       type: object
       properties:
         event_id:
@@ -4498,8 +4498,23 @@ components:
         rank:
           description: A decimal number; a higher rank wins over a larger version.
           type: string
-        body:
-          description: The bytes of the register, in base64.
+        author:
+          description: Who wrote a comment or a reported text. Absent for a deleted comment.
+          type: string
+        value:
+          description: >-
+            The fields of a record, such as the `text`, `status` and `parent` of a comment. They are those of the
+            `record_value` in an import file.
+          type: object
+          additionalProperties: true
+        parent_author:
+          description: For a reply, the author of its top-level comment, unless that is deleted.
+          type: string
+        reply_to_author:
+          description: For a reply to a reply, the author of that reply, unless it is deleted.
+          type: string
+        comment_author:
+          description: For a like of a comment, the author of the comment, unless it is deleted.
           type: string
         date_us:
           description: When the register became present, in microseconds since the Unix epoch.
@@ -6520,7 +6535,7 @@ components:
           type: string
           description: >-
             Absent for likes and base counts. `docs/reference/formats.md` lists the fields of each record type.
-          pattern: "^(unlike|author|hide_count|hide_counts|comment|comment_like|pin|report|reported_text|comment_settings|hidden_words|block|restrict|adopted|viewers|erased|erase_user|erase_post|relation:[a-z]{1,32})$"
+          pattern: "^(unlike|author|hide_count|hide_counts|comment|comment_like|pin|report|reported_text|comment_settings|hidden_words|ban|block|restrict|adopted|viewers|erased|erase_user|erase_post|relation:[a-z]{1,32})$"
         record_key:
           $ref: "#/components/schemas/Id"
         record_value:

@@ -1,5 +1,7 @@
 package dev.likewise.crdt;
 
+import java.util.Objects;
+
 /**
  * One line of {@code GET /v1/changes} or {@code GET /v1/export}: a register without its credits. Of two changes with
  * the same key, a consumer keeps the one that {@linkplain #winsOver wins}, so reordering and duplicates are harmless
@@ -9,7 +11,6 @@ package dev.likewise.crdt;
  * @param weight 0 if the register is absent, the number of likes for a base count, and otherwise 1
  * @param kind the reaction of a like, or the status of a comment
  * @param since when the user liked the post; a repeated like does not change it
- * @param author for a like, the author of the post; empty if unknown
  */
 public record RegisterChange(
         String id,
@@ -17,52 +18,80 @@ public record RegisterChange(
         RegisterKey key,
         int weight,
         int kind,
-        Body body,
+        Content content,
         HybridTimestamp since,
         Stamp version,
-        String author) {
-    /** @throws IllegalArgumentException if the shard, the weight or the kind is out of range */
-    public RegisterChange {
-        if (shard < 0 || weight < 0 || weight > LwwRegister.WEIGHT_MAX || kind < 0 || kind >= LwwRegister.KINDS) {
-            throw new IllegalArgumentException("the shard, the weight or the kind of a change is out of range");
+        Context context) {
+    /**
+     * A register's {@link Body} in readable form.
+     *
+     * @param rank see {@link Body#rank}
+     * @param author who wrote a comment or a reported text; empty for a deleted comment and for all other registers
+     * @param value a JSON object, as in the {@code record_value} of an import file; empty if the register has no body or
+     *     a malformed one
+     */
+    public record Content(long rank, String author, String value) {
+        public static final Content NONE = new Content(Body.UNRANKED, "", "");
+
+        /** Omits the author and the value, because this string may be logged. */
+        @Override
+        public String toString() {
+            return "rank " + rank;
         }
     }
 
-    /** Returns the change that describes a register. */
-    public static RegisterChange of(String id, int shard, RegisterKey key, LwwRegister register, String author) {
-        return new RegisterChange(
-                id,
-                shard,
-                key,
-                register.weight(),
-                register.kind(),
-                register.body(),
-                register.since(),
-                register.stamp(),
-                author);
+    /**
+     * What a like or a comment refers to. These ids are not part of the register: the node looks them up when the line is
+     * read. Each is empty if it does not apply, if the node does not know it, or if that comment is deleted.
+     *
+     * @param post the post of a comment, a reply or a like of either
+     * @param postAuthor also for a like of a post
+     * @param parentAuthor for a reply, the author of its top-level comment
+     * @param replyToAuthor for a reply to a reply, the author of that reply
+     * @param commentAuthor for a like of a comment or reply, its author
+     */
+    public record Context(
+            String post, String postAuthor, String parentAuthor, String replyToAuthor, String commentAuthor) {
+        public static final Context NONE = ofLike("");
+
+        /** Replaces {@code null} with the empty string. */
+        public Context {
+            post = Objects.requireNonNullElse(post, "");
+            postAuthor = Objects.requireNonNullElse(postAuthor, "");
+            parentAuthor = Objects.requireNonNullElse(parentAuthor, "");
+            replyToAuthor = Objects.requireNonNullElse(replyToAuthor, "");
+            commentAuthor = Objects.requireNonNullElse(commentAuthor, "");
+        }
+
+        /** Returns the context of a like of a post. */
+        public static Context ofLike(String postAuthor) {
+            return new Context("", postAuthor, "", "", "");
+        }
+
+        public Context withoutAuthors() {
+            return new Context(post, "", "", "", "");
+        }
     }
 
-    public RegisterChange withAuthor(String other) {
-        return new RegisterChange(id, shard, key, weight, kind, body, since, version, other);
+    /** @throws IllegalArgumentException if the shard, the weight, the kind or the rank is out of range */
+    public RegisterChange {
+        if (shard < 0
+                || weight < 0
+                || weight > LwwRegister.WEIGHT_MAX
+                || kind < 0
+                || kind >= LwwRegister.KINDS
+                || content.rank < Body.UNRANKED) {
+            throw new IllegalArgumentException("the shard, weight, kind or rank of a change is out of range");
+        }
     }
 
     public boolean present() {
         return weight > 0;
     }
 
-    /** Returns whether the key and body are valid for their relation. A malformed change is omitted from dumps. */
+    /** Returns whether the register has a valid body, if it needs one. A malformed change is omitted from dumps. */
     public boolean isWellFormed() {
-        if (!present()) {
-            return true;
-        }
-        try {
-            if (key.subject().relation().holdsComments()) {
-                var unused = Comment.of(kind, body);
-            }
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        return !present() || key.subject().relation().payload() != Relation.Payload.BODY || !content.value.isEmpty();
     }
 
     /**
@@ -70,6 +99,6 @@ public record RegisterChange(
      * tie, and a fork makes the consumer export again.
      */
     public boolean winsOver(RegisterChange other) {
-        return body.rank() != other.body.rank() ? body.rank() > other.body.rank() : version.isAfter(other.version);
+        return content.rank != other.content.rank ? content.rank > other.content.rank : version.isAfter(other.version);
     }
 }

@@ -164,6 +164,10 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation COMMENT_LIKE =
             row(23, COMMENT_ID, USER, KIND, FIRST_CELL, DENSE, END_USER, BY_KEY, "comment_like", "comment likes");
 
+    /** The user may not take part in any discussion. The body holds the end of the ban, if it has one. */
+    public static final Relation BAN =
+            row(24, USER, SINGLETON, BODY, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "ban", "bans");
+
     private static final List<Relation> KNOWN =
             Arrays.stream(BY_ID).filter(Objects::nonNull).toList();
 

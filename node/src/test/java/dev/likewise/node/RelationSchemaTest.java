@@ -11,6 +11,7 @@ import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
@@ -21,6 +22,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
+import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.comments.PostPolicy;
@@ -28,6 +30,7 @@ import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.transfer.DumpLine;
+import dev.likewise.node.feature.transfer.DumpValues;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.replica.LostWrites;
@@ -73,6 +76,7 @@ class RelationSchemaTest {
             Relation.COMMENT_SETTINGS,
                     new PostPolicy(PostPolicy.WhoComments.OFF, true, PostPolicy.DeletedComments.HIDE).toBody(),
             Relation.HIDDEN_WORDS, HiddenWords.toBody(List.of("spam")),
+            Relation.BAN, new Ban(Optional.of(Instant.parse("2100-01-01T00:00:00Z"))).toBody(),
             Relation.REPORT, new CommentReport("rude", 0).body(),
             Relation.REPORTED_TEXT, REPORTED.body(),
             Relation.VIEWERS, Body.of(Body.UNRANKED, new byte[] {1}));
@@ -151,8 +155,9 @@ class RelationSchemaTest {
             case STAMP, BODY -> micros - 1;
         };
         Stamp changed = new Stamp(HybridTimestamp.ofMicros(created + 1), REPLICA);
-        RegisterChange change = new RegisterChange(
-                "", 0, write.key(), 1, write.kind(), write.body(), HybridTimestamp.ofMicros(created), changed, "");
+        LwwRegister register = CountingRule.tap(
+                LwwRegister.NEVER, 1, write.kind(), write.body(), HybridTimestamp.ofMicros(created), changed);
+        RegisterChange change = DumpValues.change("", 0, write.key(), register, Context.NONE);
 
         DumpLine line = DumpLine.of(change, comment -> Optional.of(Subject.comments(POST)))
                 .orElseThrow();

@@ -4,10 +4,11 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -421,8 +422,8 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             byte[] key = rowKey(was.key());
             unlist(was, key);
             erase(key);
-            RegisterChange gone =
-                    new RegisterChange("", was.shard(), was.key(), 0, 0, Body.NONE, was.since(), was.version(), "");
+            RegisterChange gone = new RegisterChange(
+                    "", was.shard(), was.key(), 0, 0, Content.NONE, was.since(), was.version(), Context.NONE);
             return new LikeDelta(gone, -was.weight(), addToCount(was, -was.weight()), DeltaCause.DROPPED);
         }
 
@@ -520,7 +521,8 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
                     ReplicaId.parse(StandardCharsets.UTF_8.decode(in).toString()));
             RegisterKey register = registerOf(key);
             return new Row(
-                    new RegisterChange("", shard, register, weight, kind, Body.NONE, since, version, ""), exportNumber);
+                    new RegisterChange("", shard, register, weight, kind, Content.NONE, since, version, Context.NONE),
+                    exportNumber);
         }
     }
 

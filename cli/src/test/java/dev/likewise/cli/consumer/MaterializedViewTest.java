@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
 import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -46,7 +47,15 @@ class MaterializedViewTest {
         return new FeedLine(
                 "",
                 new RegisterChange(
-                        "", 0, RegisterKey.like(post, user), weight, 0, Body.NONE, time, new Stamp(time, US), ""));
+                        "",
+                        0,
+                        RegisterKey.like(post, user),
+                        weight,
+                        0,
+                        Content.NONE,
+                        time,
+                        new Stamp(time, US),
+                        Context.NONE));
     }
 
     /** Changes in any order, exports that disagree with them, interrupted exports, and restarts. */

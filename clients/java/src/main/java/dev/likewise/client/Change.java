@@ -1,10 +1,11 @@
 package dev.likewise.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.Stamp;
@@ -12,7 +13,6 @@ import dev.likewise.crdt.Subject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -45,8 +45,9 @@ public sealed interface Change {
      * Any other record, which is identified by {@code relationId}, {@code subject} and {@code element}.
      *
      * @param recordType such as {@code comment} or {@code block}; empty if the node does not know it
-     * @param rank a higher rank wins over a greater version; 0 if the record has none
-     * @param body the stored bytes in Base64; may be empty
+     * @param content its rank, of which a higher one wins over a greater version, and its fields as JSON, such as the
+     *     text and status of a comment
+     * @param context the post and the authors that a comment or a like of a comment refers to
      */
     record Other(
             int relationId,
@@ -55,8 +56,8 @@ public sealed interface Change {
             String element,
             boolean present,
             int kind,
-            long rank,
-            String body,
+            Content content,
+            Context context,
             Metadata metadata)
             implements Change {}
 
@@ -71,12 +72,12 @@ public sealed interface Change {
      * @param since when the record became present, which a repeated like does not change
      */
     record Metadata(Optional<String> eventId, String version, Instant since, String region, int shard) {
-        private RegisterChange register(RegisterKey key, int weight, int kind, Body body) {
+        private RegisterChange register(RegisterKey key, int weight, int kind, Content content, Context context) {
             Ids.check("subject", key.subject().id());
             Ids.check("element", key.element());
             HybridTimestamp time = HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, since));
             return new RegisterChange(
-                    eventId.orElse(""), shard, key, weight, kind, body, time, Stamp.parse(version), "");
+                    eventId.orElse(""), shard, key, weight, kind, content, time, Stamp.parse(version), context);
         }
     }
 
@@ -124,8 +125,16 @@ public sealed interface Change {
                 text(line, "element"),
                 line.required("present").asBoolean(),
                 line.path("kind").asInt(),
-                line.path("rank").asLong(),
-                line.path("body").asText(),
+                new Content(
+                        line.path("rank").asLong(),
+                        line.path("author").asText(),
+                        line.has("value") ? line.get("value").toString() : ""),
+                new Context(
+                        line.path("post").asText(),
+                        line.path("post_author").asText(),
+                        line.path("parent_author").asText(),
+                        line.path("reply_to_author").asText(),
+                        line.path("comment_author").asText()),
                 metadata);
     }
 
@@ -140,23 +149,30 @@ public sealed interface Change {
      */
     default RegisterChange toRegister() {
         if (this instanceof Like like) {
-            return like.metadata
-                    .register(RegisterKey.like(like.post, like.user), like.liked ? 1 : 0, like.reactionKind, Body.NONE)
-                    .withAuthor(like.postAuthor.orElse(""));
+            return like.metadata.register(
+                    RegisterKey.like(like.post, like.user),
+                    like.liked ? 1 : 0,
+                    like.reactionKind,
+                    Content.NONE,
+                    Context.ofLike(like.postAuthor.orElse("")));
         }
         if (this instanceof BaseCount base) {
-            return base.metadata.register(RegisterKey.base(base.post), base.count, 0, Body.NONE);
+            return base.metadata.register(RegisterKey.base(base.post), base.count, 0, Content.NONE, Context.NONE);
         }
         if (this instanceof Relation entry) {
             IdType target = IdType.valueOf(entry.targetType.toUpperCase(Locale.ROOT));
             Subject subject = new Subject(dev.likewise.crdt.Relation.named(entry.relation, target), entry.target);
-            return entry.metadata.register(new RegisterKey(subject, entry.user), entry.active ? 1 : 0, 0, Body.NONE);
+            return entry.metadata.register(
+                    new RegisterKey(subject, entry.user), entry.active ? 1 : 0, 0, Content.NONE, Context.NONE);
         }
         if (this instanceof Other other) {
             Subject subject = new Subject(dev.likewise.crdt.Relation.of(other.relationId), other.subject);
-            Body body = Body.of(other.rank, Base64.getDecoder().decode(other.body));
             return other.metadata.register(
-                    new RegisterKey(subject, other.element), other.present ? 1 : 0, other.kind, body);
+                    new RegisterKey(subject, other.element),
+                    other.present ? 1 : 0,
+                    other.kind,
+                    other.content,
+                    other.context);
         }
         throw new IllegalArgumentException("a count is not a register");
     }

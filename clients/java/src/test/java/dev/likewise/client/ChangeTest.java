@@ -2,9 +2,10 @@ package dev.likewise.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
@@ -45,10 +46,12 @@ class ChangeTest {
                 new RegisterKey(new Subject(relation, "subject"), "element"),
                 1,
                 hasBody || relation.payload() == Payload.KIND ? 3 : 0,
-                hasBody ? Body.of((1L << 53) + 1, new byte[] {0, -1}) : Body.NONE,
+                hasBody ? new Content((1L << 53) + 1, "ann", "{\"text\":\"你好\\n😀\"}") : Content.NONE,
                 SINCE,
                 VERSION,
-                relation == Relation.LIKE ? "author" : "");
+                relation == Relation.LIKE
+                        ? Context.ofLike("author")
+                        : relation.isNamed() ? Context.NONE : new Context("post", "a", "b", "c", "d"));
 
         String line = new String(ChangeLines.encode(List.of(change)), StandardCharsets.UTF_8);
 

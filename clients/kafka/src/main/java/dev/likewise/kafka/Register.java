@@ -1,15 +1,18 @@
 package dev.likewise.kafka;
 
-import dev.likewise.crdt.Body;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import java.util.Base64;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One version of an LWW register, such as a user's like of a post.
@@ -18,8 +21,9 @@ import java.util.Optional;
  * @param subject a {@link Subject#qualifiedId}
  * @param weight 0 for a tombstone, the number of likes for a base count, and otherwise 1
  * @param kind the reaction of a like, or the status of a comment
- * @param body a comment's bytes in Base64; otherwise {@code null}
- * @param postAuthor for a like, the post's author as the node knew it; may be {@code null}
+ * @param author the author of a comment; otherwise {@code null}
+ * @param value the fields of a comment, as in the change feed; otherwise {@code null}
+ * @param context the post and the authors that it refers to, as the node knew them
  * @param sinceMillis when the register became present, since the Unix epoch
  */
 public record Register(
@@ -29,14 +33,19 @@ public record Register(
         int weight,
         int kind,
         long rank,
-        String body,
-        String postAuthor,
+        String author,
+        ObjectNode value,
+        Context context,
         long sinceMillis,
         String version,
         int shard) {
     /** Orders the versions of one register as the nodes do. The greater one wins. */
     public static final Comparator<Register> PRECEDENCE =
             Comparator.comparingLong(Register::rank).thenComparing(Register::version);
+
+    public Register {
+        context = Objects.requireNonNullElse(context, Context.NONE);
+    }
 
     /** Returns a string that is the same for all versions of this register. No id contains a tab. */
     public String id() {
@@ -49,18 +58,32 @@ public record Register(
 
     /** Returns the comment in this register, which may be a deletion marker, or empty if it holds none. */
     public Optional<Comment> comment() {
-        return weight > 0 && Relation.of(relation).holdsComments()
-                ? Optional.of(Comment.of(kind, Body.of(rank, Base64.getDecoder().decode(body))))
-                : Optional.empty();
+        if (weight == 0 || !Relation.of(relation).holdsComments()) {
+            return Optional.empty();
+        }
+        CommentStatus status = CommentStatus.ofKind(kind);
+        return Optional.of(
+                status == CommentStatus.DELETED
+                        ? Comment.DELETED
+                        : new Comment(
+                                status,
+                                Ids.check("author", Objects.requireNonNull(author, "author: missing")),
+                                Objects.requireNonNull(value, "value: missing")
+                                        .required("text")
+                                        .asText(),
+                                value.path("reply_to").asText(),
+                                value.path("edited_ms").asLong(),
+                                value.path("locked").asBoolean()));
     }
 
     /** Returns a tombstone with the same version. */
     public Register removed() {
-        return new Register(relation, subject, element, 0, 0, rank, null, postAuthor, sinceMillis, version, shard);
+        return new Register(relation, subject, element, 0, 0, rank, null, null, context, sinceMillis, version, shard);
     }
 
-    public Register withPostAuthor(String author) {
-        return new Register(relation, subject, element, weight, kind, rank, body, author, sinceMillis, version, shard);
+    public Register withContext(Context other) {
+        return new Register(
+                relation, subject, element, weight, kind, rank, author, value, other, sinceMillis, version, shard);
     }
 
     /** Throws a {@link RuntimeException} unless a node could have written this register. */
@@ -68,12 +91,17 @@ public record Register(
         RegisterKey key = key();
         Ids.check("subject", key.subject().id());
         Ids.check("element", element);
-        if (postAuthor != null) {
-            Ids.check("post_author", postAuthor);
-        }
+        Stream.of(
+                        context.post(),
+                        context.postAuthor(),
+                        context.parentAuthor(),
+                        context.replyToAuthor(),
+                        context.commentAuthor())
+                .filter(id -> !id.isEmpty())
+                .forEach(id -> Ids.check("context", id));
         Stamp.parse(version);
-        if (comment().isEmpty() && body != null && !body.isEmpty()) {
-            throw new IllegalArgumentException("body: unexpected (expected: only in a comment)");
+        if (comment().isEmpty() && value != null) {
+            throw new IllegalArgumentException("value: unexpected (expected: only in a comment)");
         }
         if (weight < 0 || (weight > 1 && !key.isBase()) || shard < 0 || sinceMillis < 0) {
             throw new IllegalArgumentException("weight, shard or since_millis: out of range");

@@ -8,12 +8,14 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.contract.ApiCase.Call;
 import dev.likewise.node.feature.transfer.DumpLine;
+import dev.likewise.node.feature.transfer.DumpValues;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.redis.RedisServer;
@@ -192,7 +194,7 @@ class ReservedIdsTest {
         HybridTimestamp time = HybridTimestamp.ofMicros(1);
         LwwRegister like = CountingRule.tap(LwwRegister.NEVER, 1, time, new Stamp(time, FakeNode.SELF));
         RegisterChange change =
-                RegisterChange.of("", 0, new RegisterKey(Subject.likesOfComment(COMMENT), "ann"), like, "");
+                DumpValues.change("", 0, new RegisterKey(Subject.likesOfComment(COMMENT), "ann"), like, Context.NONE);
 
         assertThat(DumpLine.of(change, comment -> Optional.empty())).isEmpty();
     }

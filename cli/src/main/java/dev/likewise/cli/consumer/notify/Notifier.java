@@ -181,9 +181,11 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         RegisterChange change = delta.change();
         String post = change.key().subject().id();
         long sinceMillis = change.key().isBase() ? 0 : change.since().millis();
-        rules.countChanged(post, change.author(), delta.count() - delta.delta(), delta.count(), sinceMillis);
+        rules.countChanged(
+                post, change.context().postAuthor(), delta.count() - delta.delta(), delta.count(), sinceMillis);
         if (!change.key().isBase()) {
-            rules.likeChanged(post, change.key().element(), change.author(), delta.delta() > 0, sinceMillis);
+            rules.likeChanged(
+                    post, change.key().element(), change.context().postAuthor(), delta.delta() > 0, sinceMillis);
         }
     }
 

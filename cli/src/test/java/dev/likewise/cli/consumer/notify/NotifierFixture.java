@@ -4,9 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.consumer.FeedLine;
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -88,7 +89,17 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
         version = HybridTimestamp.max(version.next(), HybridTimestamp.ofMicros(now.toEpochMilli() * 1000));
         HybridTimestamp date = HybridTimestamp.ofMicros(since.toEpochMilli() * 1000);
         return new FeedLine(
-                "", new RegisterChange("", 0, key, weight, 0, Body.NONE, date, new Stamp(version, REPLICA), author));
+                "",
+                new RegisterChange(
+                        "",
+                        0,
+                        key,
+                        weight,
+                        0,
+                        Content.NONE,
+                        date,
+                        new Stamp(version, REPLICA),
+                        Context.ofLike(author)));
     }
 
     void write(RegisterKey key, int weight, String author, Instant since) {

@@ -1,5 +1,6 @@
 package dev.likewise.kafka.connect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.client.Change;
 import dev.likewise.client.ChangeFeed;
 import dev.likewise.client.ChangeFeed.FeedPage;
@@ -7,6 +8,7 @@ import dev.likewise.client.Likewise;
 import dev.likewise.client.RejectedException;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.kafka.FeedPartition;
@@ -18,7 +20,6 @@ import dev.likewise.kafka.connect.FeedOffset.Phase;
 import dev.likewise.notifications.NotificationRules;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -238,17 +239,17 @@ final class FeedReader {
     private static Register register(Change line) {
         RegisterChange change = line.toRegister();
         Subject subject = change.key().subject();
+        Content content = change.content();
         return new Register(
                 subject.relation().id(),
                 subject.qualifiedId(),
                 change.key().element(),
                 change.weight(),
                 change.kind(),
-                change.body().rank(),
-                change.present() && subject.relation().holdsComments()
-                        ? Base64.getEncoder().encodeToString(change.body().bytes())
-                        : null,
-                change.author().isEmpty() ? null : change.author(),
+                content.rank(),
+                content.author().isEmpty() ? null : content.author(),
+                content.value().isEmpty() ? null : Json.read(Ids.utf8(content.value()), ObjectNode.class),
+                change.context(),
                 change.since().millis(),
                 change.version().toString(),
                 change.shard());

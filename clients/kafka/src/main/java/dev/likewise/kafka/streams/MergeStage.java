@@ -2,6 +2,7 @@ package dev.likewise.kafka.streams;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.kafka.FeedPartition;
 import dev.likewise.kafka.FeedRecord;
 import dev.likewise.kafka.Register;
@@ -140,7 +141,7 @@ final class MergeStage extends Stage<byte[]> {
                 || Register.PRECEDENCE.compare(received, row.register()) >= 0) {
             Register before = row == null ? received.removed() : row.register();
             // The row remembers which author has been told of the like.
-            Register stored = before.weight() > 0 ? received.withPostAuthor(before.postAuthor()) : received;
+            Register stored = before.weight() > 0 ? received.withContext(before.context()) : received;
             rows.put(id, new Row(stored, generations.size(), now()));
             publish(before, received, cause);
         }
@@ -162,17 +163,17 @@ final class MergeStage extends Stage<byte[]> {
         List<KeyValue<String, Row>> entries = take(rows.range(sweep.from(), null), SWEEP_ROWS);
         for (KeyValue<String, Row> entry : entries) {
             Row row = entry.value;
+            Context context = row.register().context();
             boolean hasExpired =
                     row.register().weight() == 0 && now() - row.receivedMillis() > TOMBSTONE_RETENTION.toMillis();
             if (hasExpired || sweep.applying().stream().anyMatch(export -> export.lacks(row))) {
                 rows.put(entry.key, null);
                 publish(row.register(), row.register().removed(), "missing");
-            } else if (row.register().postAuthor() != null
+            } else if (!context.equals(context.withoutAuthors())
                     && now() - row.register().sinceMillis() > TOMBSTONE_RETENTION.toMillis()) {
-                // Notifications no longer need the author, whose erasure would not touch this row.
-                rows.put(
-                        entry.key,
-                        new Row(row.register().withPostAuthor(null), row.generation(), row.receivedMillis()));
+                // Notifications no longer need the authors, whose erasure would not touch this row.
+                Register anonymous = row.register().withContext(context.withoutAuthors());
+                rows.put(entry.key, new Row(anonymous, row.generation(), row.receivedMillis()));
             }
         }
         String next = entries.size() < SWEEP_ROWS ? null : entries.get(SWEEP_ROWS - 1).key;

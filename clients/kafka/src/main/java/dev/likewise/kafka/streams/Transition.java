@@ -3,6 +3,7 @@ package dev.likewise.kafka.streams;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
@@ -55,8 +56,8 @@ record Transition(Register before, Register after, String cause) {
                 out.accept(subject, postDelta(key));
             }
             // An unlike goes to the author who was told of the like.
-            String author = (after.weight() > 0 ? after : before).postAuthor();
-            if (notifies && isToggled && author != null) {
+            String author = (after.weight() > 0 ? after : before).context().postAuthor();
+            if (notifies && isToggled && !author.isEmpty()) {
                 out.accept(author, new RegisterChanged(after));
             }
         }
@@ -100,7 +101,9 @@ record Transition(Register before, Register after, String cause) {
         event.put("event_id", eventId);
         event.put("type", noun + (old.isEmpty() ? "_created" : current.isEmpty() ? "_removed" : "_updated"));
         event.putAll(fields);
-        event.put("post_author", after.postAuthor());
+        // The node can no longer find the post of a comment that is being erased.
+        boolean isOrphan = after.context().equals(Context.NONE);
+        event.putAll(Json.fields(isOrphan ? before.context().withoutAuthors() : after.context()));
         event.put("delta", (current.isPresent() ? after.weight() : 0) - (old.isPresent() ? before.weight() : 0));
         event.put("at", Instant.ofEpochMilli(version.time().millis()));
         event.put("region", version.replica().region());

@@ -3,9 +3,11 @@ package dev.likewise.kafka.streams;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Subject;
@@ -21,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -94,7 +95,8 @@ class LikesTopologyTest {
                 0,
                 0,
                 null,
-                relation == Relation.LIKE ? "writer" : null,
+                null,
+                relation == Relation.LIKE ? Context.ofLike("writer") : Context.NONE,
                 millis,
                 HybridTimestamp.ofMicros(millis * 1_000) + "@us/us-1/1",
                 subject.hashCode() & 3);
@@ -114,8 +116,9 @@ class LikesTopologyTest {
                 1,
                 comment.status().kind(),
                 body.rank(),
-                Base64.getEncoder().encodeToString(body.bytes()),
-                null,
+                comment.author(),
+                JsonNodeFactory.instance.objectNode().put("text", comment.text()),
+                new Context("p", "writer", "", "", ""),
                 START.toEpochMilli(),
                 at.version(),
                 0);
@@ -226,6 +229,31 @@ class LikesTopologyTest {
     }
 
     @Test
+    void replyEventNamesThePostAndTheAuthorsButTheStateDoesNot() {
+        Register at = register(Relation.REPLY, "c1", "c2", 1, 1);
+        Register reply = new Register(
+                at.relation(),
+                "c1",
+                "c2",
+                1,
+                Comment.CommentStatus.VISIBLE.kind(),
+                1,
+                "bob",
+                JsonNodeFactory.instance.objectNode().put("text", "Hi"),
+                new Context("p", "writer", "ann", "cy", ""),
+                at.sinceMillis(),
+                at.version(),
+                0);
+
+        send(FeedRecord.Type.CHANGED, reply, reply.removed().withContext(Context.NONE));
+
+        assertThat(readers.fields(
+                        Topic.COMMENT_EVENTS, "type", "post", "post_author", "parent_author", "reply_to_author"))
+                .containsExactly("comment_created p writer ann cy", "comment_removed p");
+        assertThat(read(Topic.COMMENT_STATE).get(0).value).doesNotContain("writer", "ann");
+    }
+
+    @Test
     void commentsMergeByRankAndRelationsHaveTheirOwnTopics() {
         send(
                 FeedRecord.Type.CHANGED,
@@ -238,6 +266,7 @@ class LikesTopologyTest {
 
         assertThat(readers.fields(Topic.COMMENT_EVENTS, "type", "delta", "status", "text"))
                 .containsExactly("comment_created 1 visible Hi", "comment_updated 0 filtered Hi", "comment_removed -1");
+        assertThat(readers.fields(Topic.COMMENT_EVENTS, "post", "post_author")).containsOnly("p writer");
         assertThat(readers.table(Topic.COMMENT_STATE)).isEmpty();
         assertThat(readers.fields(Topic.RELATION_EVENTS, "user", "relation", "target_type", "target"))
                 .containsExactly("ann follows user bob", "bob comment_like comment c1");
@@ -255,7 +284,7 @@ class LikesTopologyTest {
                 like("p", "ann", 0),
                 like("p", "bob", 0),
                 like("p", "cy", 0),
-                like("p", "cy", 1).withPostAuthor(null),
+                like("p", "cy", 1).withContext(Context.NONE),
                 like("p", "cy", 2).removed());
         settle();
         assertThat(readers.values(Topic.NOTIFICATIONS)).isEmpty();

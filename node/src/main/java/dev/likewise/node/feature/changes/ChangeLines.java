@@ -2,7 +2,10 @@ package dev.likewise.node.feature.changes;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.node.json.Json;
@@ -64,16 +67,22 @@ public final class ChangeLines {
         if (change.kind() != 0) {
             json.writeNumberField(isLike ? "reaction_kind" : "kind", change.kind());
         }
-        if (change.body().isRanked()) {
+        Content content = change.content();
+        if (content.rank() != Body.UNRANKED) {
             // Written as a string, because many JSON parsers round large numbers.
-            json.writeStringField("rank", Long.toString(change.body().rank()));
+            json.writeStringField("rank", Long.toString(content.rank()));
         }
-        if (change.body().size() > 0) {
-            json.writeBinaryField("body", change.body().bytes());
+        writeIfNotEmpty(json, "author", content.author());
+        if (!content.value().isEmpty()) {
+            json.writeFieldName("value");
+            json.writeRawValue(content.value());
         }
-        if (!change.author().isEmpty()) {
-            json.writeStringField("post_author", change.author());
-        }
+        Context context = change.context();
+        writeIfNotEmpty(json, "post", context.post());
+        writeIfNotEmpty(json, "post_author", context.postAuthor());
+        writeIfNotEmpty(json, "parent_author", context.parentAuthor());
+        writeIfNotEmpty(json, "reply_to_author", context.replyToAuthor());
+        writeIfNotEmpty(json, "comment_author", context.commentAuthor());
         json.writeNumberField("date_us", change.since().micros());
         json.writeStringField(
                 "at", Json.time(Instant.ofEpochMilli(change.version().time().millis())));
@@ -81,5 +90,11 @@ public final class ChangeLines {
         json.writeStringField("region", change.version().replica().region());
         json.writeNumberField("shard", change.shard());
         json.writeEndObject();
+    }
+
+    private static void writeIfNotEmpty(JsonGenerator json, String name, String text) throws IOException {
+        if (!text.isEmpty()) {
+            json.writeStringField(name, text);
+        }
     }
 }

@@ -1,7 +1,9 @@
 package dev.likewise.node.feature.changes;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
-import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -37,9 +39,9 @@ import dev.likewise.replication.store.UnreadableRowException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +62,16 @@ public final class ChangesFeature implements Feature {
 
     /** The same in all clusters, so that a node can tell a cursor of another cluster from a damaged one. */
     private static final Cursor CURSORS = new Cursor("feed");
+
+    /** How long the feed waits for a missing comment, which may be behind a network partition or lost with a disk. */
+    private static final Duration COMMENT_WAIT = Duration.ofSeconds(30);
+
+    private static final int MISSING_COMMENTS_MAX = 50_000;
+
+    private final Cache<String, Long> missingSinceNanos = Caffeine.newBuilder()
+            .maximumSize(MISSING_COMMENTS_MAX)
+            .executor(Runnable::run)
+            .build();
 
     private final EventLog log;
     private final NodeView view;
@@ -210,13 +222,17 @@ public final class ChangesFeature implements Feature {
                     false,
                     List.of());
         }
-        Map<String, String> authors = new HashMap<>();
+        ChangeDescriber describer = new ChangeDescriber(shared);
+        if (of == FeedContent.EVERYTHING && awaitsComments(page, describer)) {
+            return new ChangesPage(
+                    new byte[0], cursor(reader, query.slice(), after), false, reader.lacksWritesOf(after), List.of());
+        }
         List<RegisterChange> changes = new ArrayList<>(page.writes().size());
         for (ClusterReader.RegisterChange write : page.writes()) {
             if (isVisible(of, write.key())) {
                 WritePosition position = write.position();
                 String id = position.id(write.register().stamp().replica());
-                changes.add(change(id, position.shard(), write.key(), write.register(), authors));
+                changes.add(describer.describe(id, position.shard(), write.key(), write.register()));
             }
         }
         return new ChangesPage(
@@ -225,6 +241,22 @@ public final class ChangesFeature implements Feature {
                 page.more(),
                 reader.lacksWritesOf(after),
                 List.of());
+    }
+
+    /**
+     * Shards replicate independently, so a reply or a like can arrive before its comment. Its line would then name no
+     * post and no author, and is not repeated. The page therefore waits while the comment may still be on its way.
+     */
+    private boolean awaitsComments(ClusterReader.ChangeBatch page, ChangeDescriber describer) {
+        HybridTimestamp completeUpTo = view.freshness().asOfTimestamp();
+        long now = services.nanos().getAsLong();
+        return page.writes().stream()
+                        .filter(write -> write.register().stamp().time().compareTo(completeUpTo) > 0)
+                        .flatMap(write -> describer.missingComment(write.key(), write.register()).stream())
+                        .filter(id -> now - missingSinceNanos.get(id, first -> now) < COMMENT_WAIT.toNanos())
+                        // Not anyMatch, because the waits for all comments of the page must begin together.
+                        .count()
+                > 0;
     }
 
     /**
@@ -334,7 +366,7 @@ public final class ChangesFeature implements Feature {
     private Response exportRegisters(ClusterReader reader, FeedQuery query, ExportCursor from) {
         FeedContent of = query.of();
         int limit = query.limit();
-        Map<String, String> authors = new HashMap<>();
+        ChangeDescriber describer = new ChangeDescriber(shared);
         List<RegisterChange> changes = new ArrayList<>();
         ExportCursor at = from;
         // A page of likes can span several shards. Other registers have bodies, so their page is a single read, which
@@ -346,7 +378,8 @@ public final class ChangesFeature implements Feature {
                     : List.of();
             for (KeyedRegister row : rows) {
                 if (isVisible(of, row.key())) {
-                    changes.add(change("", at.shard(), row.key(), row.stored().register(), authors));
+                    changes.add(describer.describe(
+                            "", at.shard(), row.key(), row.stored().register()));
                 }
             }
             read += rows.size();
@@ -360,19 +393,6 @@ public final class ChangesFeature implements Feature {
 
     private Response exportPage(ClusterReader reader, byte[] body, FeedQuery query, ExportCursor next) {
         return FeedQuery.page(body, cursor(reader, query.of(), query.slice(), next), next.shard() < shards);
-    }
-
-    private RegisterChange change(
-            String id, int shard, RegisterKey key, LwwRegister register, Map<String, String> authors) {
-        String author = FeedContent.LIKES.has(key.subject())
-                ? authors.computeIfAbsent(
-                        key.subject().id(), post -> shared.reader().author(post).orElse(""))
-                : "";
-        RegisterChange change = RegisterChange.of(id, shard, key, register, author);
-        if (!change.isWellFormed()) {
-            services.supervisor().unreadableRows().addMalformed(key);
-        }
-        return change;
     }
 
     /**

@@ -9,37 +9,43 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CommentReport;
+import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.Payload;
 import dev.likewise.crdt.ReportedText;
+import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.CommentText;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.json.Json;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Converts register bodies to and from the {@code record_value} of a {@link DumpLine}, which is a JSON object. Values
- * are validated like API requests, so a node can always read a body that it has imported. The exception is a viewer
+ * Converts register bodies to and from JSON objects: the {@code record_value} of a {@link DumpLine}, and the
+ * {@code value} in the change feed. Values are validated like API requests, so a node can always read a body that it has imported. The exception is a viewer
  * sketch, which is transferred as raw bytes and skipped later if it is unreadable.
  *
  * <p>The parsing methods throw {@link dev.likewise.node.api.ServiceException} or {@link IllegalArgumentException}.
  */
-final class DumpValues {
+public final class DumpValues {
 
     private static final Map<Relation, Codec> CODECS = Map.of(
             Relation.COMMENT_SETTINGS,
-            new Codec(
-                    body -> new String(body.bytes(), StandardCharsets.UTF_8),
-                    value -> parse(value, PostPolicy.class).toBody()),
+            storedAsJson(PostPolicy.class, PostPolicy::toBody),
+            Relation.BAN,
+            storedAsJson(Ban.class, Ban::toBody),
             Relation.HIDDEN_WORDS,
             new Codec(
                     body -> Json.text(Map.of("words", HiddenWords.fromBody(body))),
@@ -125,6 +131,10 @@ final class DumpValues {
         }
     }
 
+    private static <T extends Record> Codec storedAsJson(Class<T> type, Function<T, Body> toBody) {
+        return new Codec(body -> Json.text(Json.read(body.bytes(), type)), value -> toBody.apply(parse(value, type)));
+    }
+
     private static Codec codec(Relation relation) {
         Codec codec = CODECS.get(relation);
         if (codec == null) {
@@ -133,28 +143,63 @@ final class DumpValues {
         return codec;
     }
 
-    /** Returns the value for a body other than a comment or reported text; empty if the relation has no bodies. */
-    static String value(Relation relation, Body body) {
-        return relation.payload() == Payload.BODY ? codec(relation).toValue().apply(body) : "";
+    /** Returns the change that describes a register. It is not well-formed if the body cannot be decoded. */
+    public static RegisterChange change(String id, int shard, RegisterKey key, LwwRegister register, Context context) {
+        return new RegisterChange(
+                id,
+                shard,
+                key,
+                register.weight(),
+                register.kind(),
+                content(key, register),
+                register.since(),
+                register.stamp(),
+                context);
+    }
+
+    private static Content content(RegisterKey key, LwwRegister register) {
+        Body body = register.body();
+        try {
+            if (register.present() && key.subject().relation().payload() == Payload.BODY) {
+                String author =
+                        DerivedEntry.authorOf(key, register.kind(), body).orElse("");
+                return new Content(body.rank(), author, value(key, register.kind(), body));
+            }
+        } catch (IllegalArgumentException malformed) {
+            // The change has no value, like one without a body.
+        }
+        return body.isRanked() ? new Content(body.rank(), "", "") : Content.NONE;
+    }
+
+    /** Returns the value of a body. It omits the rank and the author, which lines have in separate fields. */
+    static String value(RegisterKey key, int kind, Body body) {
+        Relation relation = key.subject().relation();
+        if (relation.holdsComments()) {
+            String parent = relation == Relation.REPLY ? key.subject().id() : "";
+            return new CommentValue(Comment.of(kind, body), parent, 1).value();
+        }
+        if (relation == Relation.REPORTED_TEXT) {
+            ReportedText copy = ReportedText.in(body).orElseThrow(IllegalArgumentException::new);
+            return Json.text(new TextJson(copy.text()));
+        }
+        // Only a newer version can decode the bodies of its relations.
+        return relation.recordType().isEmpty()
+                ? Json.text(Map.of("base64", body.bytes()))
+                : codec(relation).toValue().apply(body);
     }
 
     private static String value(CommentReport report) {
         return Json.text(new ReportJson(report.reason(), report.editedMillis()));
     }
 
-    /** Returns the value for a reported text. Its author goes into the line's {@code user} field. */
-    static String value(ReportedText copy) {
-        return Json.text(new TextJson(copy.text()));
-    }
-
-    /** The inverse of {@link #value(ReportedText)}. */
+    /** Parses the value of a reported text. */
     static ReportedText reportedText(String author, String value) {
         return new ReportedText(
                 author,
                 CommentText.commentText("text", parse(value, TextJson.class).text()));
     }
 
-    /** The inverse of {@link #value(Relation, Body)}. */
+    /** Parses a value other than that of a comment or a reported text. */
     static Body body(Relation relation, String value) {
         return relation.payload() == Payload.BODY ? codec(relation).toBody().apply(value) : Body.NONE;
     }

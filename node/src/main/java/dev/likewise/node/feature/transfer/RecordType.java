@@ -4,6 +4,7 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.Payload;
@@ -274,25 +275,12 @@ final class RecordType {
         } else if (isAboutComment() && this != COMMENT) {
             post = post.filter(own -> postOf(locations.apply(key), locations).equals(Optional.of(own)));
         }
-        String user = fieldValues.apply(Field.USER);
-        String value;
+        Content content = change.content();
+        String user = this == COMMENT || this == REPORTED_TEXT ? content.author() : fieldValues.apply(Field.USER);
+        String value = content.value();
         if (this == COMMENT) {
-            Comment comment = Comment.of(change.kind(), change.body());
-            user = comment.author();
-            value = new CommentValue(
-                            comment,
-                            set.relation() == Relation.REPLY ? id : "",
-                            change.body().rank())
-                    .value();
-        } else if (this == REPORTED_TEXT) {
-            Optional<ReportedText> copy = ReportedText.in(change.body());
-            if (copy.isEmpty()) {
-                return Optional.empty();
-            }
-            user = copy.get().author();
-            value = DumpValues.value(copy.get());
-        } else {
-            value = DumpValues.value(relation, change.body());
+            CommentValue unranked = CommentValue.read(user, value);
+            value = new CommentValue(unranked.comment(), unranked.parent(), content.rank()).value();
         }
         long date = switch (relation.payload()) {
             case NONE, KIND -> change.since().micros();

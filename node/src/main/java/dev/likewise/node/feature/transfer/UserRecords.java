@@ -10,7 +10,6 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
-import dev.likewise.crdt.ReportedText;
 import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.config.RelationDeclaration;
 import dev.likewise.node.feature.erasure.Erasure;
@@ -119,19 +118,13 @@ record UserRecords(String user, SharedServices shared) {
     }
 
     private static String value(RegisterKey key, LwwRegister register) {
-        Relation relation = key.subject().relation();
-        if (relation == Relation.REPORTED_TEXT) {
-            return DumpValues.value(ReportedText.in(register.body()).orElseThrow());
-        }
-        if (!relation.holdsComments()) {
-            return DumpValues.value(relation, register.body());
+        if (!key.subject().relation().holdsComments()) {
+            return DumpValues.value(key, register.kind(), register.body());
         }
         Comment stored = Comment.of(register.kind(), register.body());
         // The stored status would reveal that the post's author has blocked the user.
         Comment apparent = new Comment(
                 stored.status().apparent(), stored.author(), stored.text(), stored.replyTo(), stored.editedMillis());
-        return new DumpValues.CommentValue(
-                        apparent, relation == Relation.REPLY ? key.subject().id() : "", 1)
-                .value();
+        return DumpValues.value(key, apparent.status().kind(), apparent.body(1));
     }
 }

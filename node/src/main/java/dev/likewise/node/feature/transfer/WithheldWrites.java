@@ -1,6 +1,6 @@
 package dev.likewise.node.feature.transfer;
 
-import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.CommentIndex;
 import dev.likewise.replication.replica.LostWrites.LostWrite;
@@ -19,7 +19,7 @@ public final class WithheldWrites {
      */
     public static Optional<String> importLine(NodeStore quarantined, LostWrite write) {
         CommentIndex comments = new CommentIndex(quarantined::elementRows);
-        return DumpLine.of(RegisterChange.of("", 0, write.key(), write.register(), ""), comments::locationOf)
+        return DumpLine.of(DumpValues.change("", 0, write.key(), write.register(), Context.NONE), comments::locationOf)
                 .map(DumpLine::toFileJson);
     }
 

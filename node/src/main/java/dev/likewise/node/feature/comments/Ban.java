@@ -1,0 +1,42 @@
+package dev.likewise.node.feature.comments;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.json.Json;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A user's ban from the comments of all posts. It is stored as JSON in one LWW register, so of a concurrent ban and
+ * lift, the later one wins (ADR 0068).
+ *
+ * @param until when the ban ends; empty if it lasts until it is lifted
+ */
+@JsonInclude(NON_ABSENT)
+public record Ban(@JsonSetter(nulls = Nulls.AS_EMPTY) Optional<Instant> until) {
+    /** Returns the key of the register that holds a user's ban. */
+    public static RegisterKey key(String user) {
+        return new RegisterKey(new Subject(Relation.BAN, user), Relation.FLAG);
+    }
+
+    /** Decodes a register, or returns empty if it holds no ban that is in effect at this time. */
+    public static Optional<Ban> inEffect(LwwRegister register, Instant now) {
+        return Optional.of(register)
+                .filter(LwwRegister::present)
+                .map(held -> Json.read(held.body().bytes(), Ban.class))
+                .filter(ban -> ban.until.map(now::isBefore).orElse(true));
+    }
+
+    /** Encodes this ban as the body of its register. */
+    public Body toBody() {
+        return Body.of(Body.UNRANKED, Json.bytes(this));
+    }
+}

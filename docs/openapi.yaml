@@ -1938,7 +1938,7 @@ paths:
       description: >-
         The node keeps a copy of the reported text for the moderators. Each user counts once: a second report only
         replaces the reason, unless the comment was edited in between, in which case it is queued again. Blocks have no
-        effect on reports.
+        effect on reports, and users cannot report their own comments.
       parameters:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/commentId"
@@ -1957,9 +1957,46 @@ paths:
         "400":
           $ref: "#/components/responses/Problem"
         "403":
-          $ref: "#/components/responses/NeedsAccount"
+          $ref: "#/components/responses/CommentRejected"
         "404":
           $ref: "#/components/responses/NoComment"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments/{id}/appeal:
+    post:
+      operationId: appealComment
+      tags: [Moderation]
+      summary: Appeal the verdict on one's own comment
+      description: >-
+        Returns a comment that a moderator has hidden to the moderation queue. It stays hidden until the next verdict.
+        The response is 409 unless the comment has `"appeal":"available"`, which is the case only once.
+      parameters:
+        - $ref: "#/components/parameters/post"
+        - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Report"
+      responses:
+        "200":
+          $ref: "#/components/responses/Comment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/CommentRejected"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "409":
+          $ref: "#/components/responses/Conflict"
         "429":
           $ref: "#/components/responses/SlowDown"
         "503":
@@ -2024,6 +2061,97 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/moderation/comments:
+    get:
+      operationId: recentComments
+      tags: [Moderation]
+      summary: List the recent comments under all posts
+      description: >-
+        Comments of every status except `deleted`, beginning with the one that was most recently written or edited.
+        Requires the scope `moderate`.
+      parameters:
+        - $ref: "#/components/parameters/commentAuthor"
+        - $ref: "#/components/parameters/commentsLimit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/Reviews"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+
+  /v1/moderation/bans:
+    get:
+      operationId: bans
+      tags: [Moderation]
+      summary: List the bans that are in effect
+      description: >-
+        Newest first. Requires the scope `moderate`.
+      parameters:
+        - $ref: "#/components/parameters/commentsLimit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/Bans"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+
+  /v1/moderation/bans/{account}:
+    parameters:
+      - $ref: "#/components/parameters/account"
+    put:
+      operationId: ban
+      tags: [Moderation]
+      summary: Ban a user from the comments of all posts
+      description: >-
+        The user can no longer write, edit, like, report or appeal comments. Existing comments keep their status. The
+        request replaces any earlier ban of the user. Requires the scope `moderate`.
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewBan"
+      responses:
+        "200":
+          $ref: "#/components/responses/Ban"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: liftBan
+      tags: [Moderation]
+      summary: Lift a ban
+      description: >-
+        Succeeds even if the user is not banned. Requires the scope `moderate`.
+      responses:
+        "204":
+          description: The change is durable.
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+
   /v1/moderation/comments/{id}:
     get:
       operationId: reviewComment
@@ -2904,6 +3032,103 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/comments:
+    get:
+      operationId: adminRecentComments
+      tags: ["Admin: moderation"]
+      security:
+        - {}
+        - adminToken: [moderator]
+      summary: List the recent comments under all posts
+      description: Equivalent to `GET /v1/moderation/comments`.
+      parameters:
+        - $ref: "#/components/parameters/commentAuthor"
+        - $ref: "#/components/parameters/commentsLimit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/Reviews"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+
+  /v1/admin/bans:
+    get:
+      operationId: adminBans
+      tags: ["Admin: moderation"]
+      security:
+        - {}
+        - adminToken: [moderator]
+      summary: List the bans that are in effect
+      description: Equivalent to `GET /v1/moderation/bans`.
+      parameters:
+        - $ref: "#/components/parameters/commentsLimit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/Bans"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+
+  /v1/admin/bans/{account}:
+    parameters:
+      - $ref: "#/components/parameters/account"
+    put:
+      operationId: adminBan
+      tags: ["Admin: moderation"]
+      security:
+        - {}
+        - adminToken: [moderator]
+      summary: Ban a user from the comments of all posts
+      description: Equivalent to `PUT /v1/moderation/bans/{account}`.
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewBan"
+      responses:
+        "200":
+          $ref: "#/components/responses/Ban"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: adminLiftBan
+      tags: ["Admin: moderation"]
+      security:
+        - {}
+        - adminToken: [moderator]
+      summary: Lift a ban
+      description: Equivalent to `DELETE /v1/moderation/bans/{account}`.
+      responses:
+        "204":
+          description: The change is durable.
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+
   /v1/admin/comments/{id}:
     get:
       operationId: adminReviewComment
@@ -3836,6 +4061,19 @@ components:
       description: The id of a user other than the caller, percent-encoded.
       schema:
         $ref: "#/components/schemas/Id"
+    account:
+      name: account
+      in: path
+      required: true
+      description: The id of a user, percent-encoded.
+      schema:
+        $ref: "#/components/schemas/Id"
+    commentAuthor:
+      name: author
+      in: query
+      description: Lists only this user's comments, newest first.
+      schema:
+        $ref: "#/components/schemas/Id"
     relation:
       name: relation
       in: path
@@ -4206,8 +4444,8 @@ components:
             $ref: "#/components/schemas/Problem"
     Filtered:
       description: >-
-        Only with `filter-taps`: `rejected-by-filter`, or `held-by-filter` if the site may add the like later. Nothing
-        was written.
+        Only with `filter-taps`: `rejected-by-filter`, or `held-by-filter` if the site may add the like later. For a
+        like of a comment also `banned`. Nothing was written.
       content:
         application/problem+json:
           schema:
@@ -4248,11 +4486,29 @@ components:
           schema:
             $ref: "#/components/schemas/CommentsPage"
     Queue:
-      description: A page of the reported comments, and of the `pending` and `filtered` ones that have no verdict.
+      description: A page of the reported and appealed comments, and of the `pending` and `filtered` ones that have no verdict.
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Queue"
+    Reviews:
+      description: A page of comments, with the additional fields for moderators.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Queue"
+    Ban:
+      description: The ban is durable.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Ban"
+    Bans:
+      description: A page of bans. It can be short or empty, so stop only at a `next_cursor` of null.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Bans"
     Review:
       description: The comment, with the additional fields of the moderation queue.
       content:
@@ -4261,8 +4517,9 @@ components:
             $ref: "#/components/schemas/Comment"
     CommentRejected:
       description: >-
+        `banned`: a moderator has banned the user.
         `comments-closed`: the user may not comment on this post. `rejected-by-filter`: the site's filter rejected the
-        text. `not-allowed`: the comment belongs to another user or can no longer be edited. `insufficient-scope`: the
+        text. `not-allowed`: the user may not do this with this comment, or no longer. `insufficient-scope`: the
         user is a visitor, or set `follower` without the scope `posts:write`.
       headers:
         WWW-Authenticate:
@@ -5003,6 +5260,17 @@ components:
             it.
           type: boolean
           not: {const: false}
+        appeal:
+          description: Whether the comment can be appealed, or has been; only for the author of a `locked` comment.
+          type: string
+          enum: [available, pending, rejected]
+        appeal_reason:
+          description: Present while an appeal is pending, and empty if it has no reason; only for moderators.
+          type: string
+        author_banned:
+          description: Present and true if the comment's author is banned; only for moderators.
+          type: boolean
+          not: {const: false}
         likes:
           description: Absent for a user who hides all counts.
           type: integer
@@ -5021,18 +5289,18 @@ components:
           type: boolean
           not: {const: false}
         reports:
-          description: The number of users who have reported the comment; only in the queue.
+          description: The number of users who have reported the comment; only for moderators.
           type: integer
           format: int64
           minimum: 0
         reasons:
-          description: The different reasons of up to ten reports, as plain text; only in the queue.
+          description: The different reasons of up to ten reports, as plain text; only for moderators.
           type: array
           maxItems: 10
           items:
             type: string
         reported_texts:
-          description: The texts that were reported since the last verdict and differ from `text`; only in the queue.
+          description: The texts that were reported since the last verdict and differ from `text`; only for moderators.
           type: array
           maxItems: 10
           items:
@@ -5101,6 +5369,38 @@ components:
           $ref: "#/components/schemas/CommentText"
       examples:
         - text: What a sunrise!
+    NewBan:
+      type: object
+      additionalProperties: false
+      properties:
+        until:
+          description: A future time at which the ban ends. Without it, the ban lasts until it is lifted.
+          type: [string, "null"]
+          format: date-time
+    Ban:
+      type: object
+      required: [user, at]
+      properties:
+        user:
+          type: string
+        at:
+          description: When the ban was imposed or last changed.
+          type: string
+          format: date-time
+        until:
+          description: When the ban ends. Absent if it lasts until it is lifted.
+          type: string
+          format: date-time
+    Bans:
+      type: object
+      required: [bans, next_cursor]
+      properties:
+        bans:
+          type: array
+          items:
+            $ref: "#/components/schemas/Ban"
+        next_cursor:
+          $ref: "#/components/schemas/NextCursor"
     Report:
       type: object
       additionalProperties: false
@@ -5840,6 +6140,7 @@ components:
             - /problems/work-required
             - /problems/not-allowed
             - /problems/comments-closed
+            - /problems/banned
             - /problems/rejected-by-filter
             - /problems/held-by-filter
             - /problems/not-found

@@ -19,6 +19,19 @@ const SCENES = {
   example: ({ us }) => shoot("example", us.http + "/example", { ready: "two-comment-list article", height: 600 }),
   comments: ({ us }) => shoot("comments", us.http + "/example", { ready: "two-comment-list article", only: ".sides" }),
 
+  async moderation({ us }) {
+    const comment = (user, post, text) =>
+      fetch(`${us.http}/v1/posts/${post}/comments`, { method: "POST", headers: { "X-User-Id": user, "Content-Type": "application/json" }, body: JSON.stringify({ text }) });
+    for (const post of ["harbor", "market", "bridge", "garden"]) await comment("mallory", post, `Great ${post}! Buy cheap watches at watches.example`);
+    await comment("alice", "sunrise", "What a view!");
+    await comment("mallory", "sunrise", "Great sunrise! Buy cheap watches at watches.example");
+    const page = await open(us.admin + "/moderation#recent", { ready: "blockquote", width: 900, height: 720 });
+    await page.getByRole("button", { name: "Ban", exact: true }).first().click();
+    await page.getByRole("checkbox").first().check();
+    await save("moderation", page);
+    await page.close();
+  },
+
   async "first-heart"({ us }) {
     const html = `<!doctype html>
       <style>body { font: 1.25rem system-ui; margin: 2rem }</style>

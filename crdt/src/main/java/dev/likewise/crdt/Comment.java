@@ -249,6 +249,19 @@ public record Comment(
         }
     }
 
+    /**
+     * Returns when this comment's text was written. A client chooses the time in the id, so that is used only once a
+     * decision has replaced the register's timestamp.
+     */
+    HybridTimestamp writtenAt(String id, LwwRegister register) {
+        if (register.body().rank() == ADDED) {
+            return register.stamp().time();
+        }
+        return editedMillis > 0
+                ? HybridTimestamp.ofMicros(Math.min(editedMillis, HybridTimestamp.MAX_MICROS / 1_000) * 1_000)
+                : timeIn(id);
+    }
+
     /** A verdict is ranked by its time, so the later of two verdicts wins regardless of subsequent edits. */
     private static long verdictRank(LwwRegister old, Stamp stamp) {
         return Math.min(Body.FINAL - 1, Math.max(userRank(old) + 1, stamp.time().packed()));

@@ -7,7 +7,7 @@ import java.util.Optional;
  * An entry of a secondary index, which each node derives from one register and stores in the same commit (ADR 0049).
  * Entries are not replicated, so no order of delivery and no loss of a disk can separate one from its register.
  *
- * @param pair the subject and the element, in {@link Relation#WROTE} or {@link Relation#QUEUE}
+ * @param pair the subject and the element, in {@link Relation#WROTE}, {@link Relation#QUEUE} or {@link Relation#RECENT}
  * @param time orders the entries of an element: the newest come first, and ties are ordered by subject
  */
 public record DerivedEntry(RegisterKey pair, HybridTimestamp time) {
@@ -20,13 +20,17 @@ public record DerivedEntry(RegisterKey pair, HybridTimestamp time) {
         if (author.isEmpty() || !register.present()) {
             return List.of();
         }
-        boolean isComment = key.subject().relation().holdsComments();
         String comment = commentOf(key);
         DerivedEntry wrote = new DerivedEntry(
                 new RegisterKey(new Subject(Relation.WROTE, comment), author.get()), Comment.timeIn(comment));
-        return isComment && !Comment.of(register.kind(), register.body()).awaitsVerdict()
-                ? List.of(wrote)
-                : List.of(wrote, queued(comment));
+        if (!key.subject().relation().holdsComments()) {
+            return List.of(wrote, queued(comment));
+        }
+        Comment content = Comment.of(register.kind(), register.body());
+        DerivedEntry recent = new DerivedEntry(
+                new RegisterKey(new Subject(Relation.RECENT, comment), Relation.FLAG),
+                content.writtenAt(comment, register));
+        return content.awaitsVerdict() ? List.of(wrote, recent, queued(comment)) : List.of(wrote, recent);
     }
 
     /** Returns a comment's entry in the moderation queue. All have the same time, so the oldest id comes first. */

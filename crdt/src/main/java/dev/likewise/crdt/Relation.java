@@ -168,6 +168,10 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation BAN =
             row(24, USER, SINGLETON, BODY, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "ban", "bans");
 
+    /** The comment is not deleted. Its entry is dated by when its text was written. */
+    public static final Relation RECENT =
+            row(25, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, DENSE, INTERNAL, DERIVED, NOT_EXPORTED, "recent comments");
+
     private static final List<Relation> KNOWN =
             Arrays.stream(BY_ID).filter(Objects::nonNull).toList();
 

@@ -83,7 +83,7 @@ public final class Features {
                     siblings,
                     () -> view.placement().spread() > 1 || cell.isSplitting());
             SharedServices shared = local.shared();
-            CommentsFeature comments = new CommentsFeature(shared, view.self(), idempotencyRecords);
+            CommentsFeature comments = new CommentsFeature(shared, view.self(), cell, idempotencyRecords);
             ViewersFeature viewers = new ViewersFeature(shared, view);
             RelationsFeature relations = new RelationsFeature(shared);
             SampleFeature sample = new SampleFeature(shared, cell);

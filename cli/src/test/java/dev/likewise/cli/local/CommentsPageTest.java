@@ -318,6 +318,18 @@ class CommentsPageTest {
                 .isEqualTo(200);
     }
 
+    private static int comment(JsonObject node, String user) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node.text("http") + "/v1/posts/spammed/comments"))
+                .header("X-User-Id", user)
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString("{\"text\":\"again\"}"))
+                .build();
+        return HttpClient.newHttpClient()
+                .sendAsync(request, BodyHandlers.discarding())
+                .join()
+                .statusCode();
+    }
+
     @Test
     void aModeratorWorksThroughTheQueue() {
         URI queue = URI.create(nodes.get(0).text("admin") + "/moderation");
@@ -349,9 +361,9 @@ class CommentsPageTest {
         clickButton("Delete");
         clickButton("Delete permanently");
         awaitValue("focused().querySelector('blockquote').textContent", "spam 0");
-        press(Keys.TAB, Keys.ENTER);
+        press(Keys.TAB, Keys.TAB, Keys.ENTER);
         awaitValue("all('blockquote').length", 20L);
-        browser.script("all('button').filter((button) => button.textContent === 'Filter').forEach((b) => b.click())");
+        browser.script("all('button').filter((button) => button.textContent === 'Hide').forEach((b) => b.click())");
         browser.awaitText(".empty h3", "No comments to review");
         open(queue);
         browser.awaitText(".empty h3", "No comments to review");
@@ -361,6 +373,34 @@ class CommentsPageTest {
                 "Promise.all(['judged', 'worded'].map((post) => call('x', 'GET', `/v1/posts/${post}/comments`)))"
                         + ".then((found) => found.flatMap(({ comments }) => comments.map(({ text }) => text)))",
                 List.of("spam 0"));
+    }
+
+    @Test
+    void aModeratorFindsUnreportedSpamHidesItBansItsAuthorAndLiftsTheBan() {
+        given("for (let i = 0; i < 3; i++) await add('a&b/#1', 'spammed' + i, 'unreported ' + i);");
+        open(URI.create(nodes.get(0).text("admin") + "/moderation"));
+        browser.click("a[href='#recent']");
+        browser.awaitText("blockquote", "unreported 2");
+        browser.script(HELPERS, us());
+        clickButton("Hide");
+        browser.awaitText(".badge", "hidden");
+
+        browser.click(".about a");
+        browser.awaitText("h2", "Comments of a&b/#1");
+        awaitValue("all('blockquote').length", 3L);
+        clickButton("Ban");
+        browser.click("input[type=checkbox]");
+        assertFitsAPhoneAndHasNames();
+        clickButton("Ban user");
+        awaitTexts(".badge", "hidden|author banned|hidden|author banned|hidden|author banned");
+        await().until(() -> comment(nodes.get(1), "a&b/#1") == 403);
+
+        browser.click("a[href='#bans']");
+        browser.awaitText(".about a", "a&b/#1");
+        assertFitsAPhoneAndHasNames();
+        clickButton("Lift ban");
+        browser.awaitText(".empty h3", "Nobody is banned");
+        await().until(() -> comment(nodes.get(1), "a&b/#1") == 201);
     }
 
     @Test

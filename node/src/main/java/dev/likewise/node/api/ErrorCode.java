@@ -13,6 +13,7 @@ public enum ErrorCode {
     WORK_REQUIRED,
     NOT_ALLOWED,
     COMMENTS_CLOSED,
+    BANNED,
     REJECTED_BY_FILTER,
     HELD_BY_FILTER,
     NOT_FOUND,

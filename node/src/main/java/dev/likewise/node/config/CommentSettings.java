@@ -37,10 +37,20 @@ public record CommentSettings(
                 value = "10",
                 range = "0 to 1000000",
                 nodeOnly = true,
-                help = "Comments, edits and reports per minute that one user may send to this node; 0 for no"
+                help = "Comments, edits, reports and appeals per minute that one user may send to this node; 0 for no"
                         + " limit. A user may also save ten times as many kilobytes of hidden words. One IPv4 address"
                         + " or IPv6 /64 may send twelve times as much. Defaults to 0 with auth none.")
         int userPerMinute,
+
+        @Setting(
+                name = "duplicate-posts",
+                agree = LOCAL,
+                value = "4",
+                range = "0 to 1000",
+                nodeOnly = true,
+                help = "Under how many posts nearly the same text may appear within ten minutes, before this node"
+                        + " holds further copies for moderation; 0 for no limit. Short texts are exempt.")
+        int duplicatePosts,
 
         @Setting(
                 name = "filter-url",

@@ -56,7 +56,8 @@ public final class Admission {
                 settings.comments().filterTimeoutMillis(),
                 services.budgets().of(Resource.FILTER_CALLS),
                 filterCounters,
-                services.supervisor());
+                services.supervisor(),
+                services.rates()::clientOf);
     }
 
     /** Returns the filter hook, for features that submit their own content to it. */
@@ -90,7 +91,7 @@ public final class Admission {
                 request,
                 posts,
                 requester,
-                filter.checksTaps() ? () -> filter.checkTap(payload, requester, admitted) : admitted);
+                filter.checksTaps() ? () -> filter.checkTap(request, payload, requester, admitted) : admitted);
     }
 
     /** Returns whether likes wait for the filter hook, in which case a later unlike could overtake one. */
@@ -129,10 +130,10 @@ public final class Admission {
      * Admits an account's copy of a visitor's stored register, other than a like. Only the filter hook decides, because
      * the post was checked when the visitor wrote the register. Never blocks.
      */
-    public void admitAdopted(RegisterKey key, Requester requester, Runnable admitted) {
+    public void admitAdopted(Request request, RegisterKey key, Requester requester, Runnable admitted) {
         Relation relation = key.subject().relation();
         if (relation.access() == Relation.Access.END_USER && filter.checksTaps()) {
-            filter.checkTap(describeTap(key, TapRequest.NO_REACTION), requester, admitted);
+            filter.checkTap(request, describeTap(key, TapRequest.NO_REACTION), requester, admitted);
         } else {
             admitted.run();
         }
@@ -185,7 +186,7 @@ public final class Admission {
             Requester requester,
             Runnable admitted) {
         Runnable filtered = isAddition && filter.checksTaps()
-                ? () -> filter.checkTap(describeTap(key, reaction), requester, admitted)
+                ? () -> filter.checkTap(request, describeTap(key, reaction), requester, admitted)
                 : admitted;
         if (key.subject().relation().subject() == Relation.IdType.POST) {
             newPosts.admit(request, List.of(key.subject().id()), requester, filtered);

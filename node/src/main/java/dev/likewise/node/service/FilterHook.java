@@ -1,5 +1,9 @@
 package dev.likewise.node.service;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.common.ConnectionFailure;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
@@ -8,12 +12,16 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.http.server.Request;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.net.BoundedCalls;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.work.Supervisor;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +46,8 @@ import org.slf4j.LoggerFactory;
 public final class FilterHook implements AutoCloseable {
     /** The maximum size of a response body. A larger response counts as no verdict. */
     static final int BODY_BYTES_MAX = 64 << 10;
+
+    private static final int USER_AGENT_CHARS_MAX = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(FilterHook.class);
 
@@ -51,7 +62,12 @@ public final class FilterHook implements AutoCloseable {
         }
     }
 
+    /** The body of a call. */
+    @JsonInclude(NON_ABSENT)
+    private record FilterCall(@JsonUnwrapped Record action, Optional<String> address, Optional<String> userAgent) {}
+
     private final CommentSettings settings;
+    private final Function<Request, InetAddress> clients;
     private final long timeoutMillis;
     private final EnumCounters<FilterOutcome> counters;
     private final Budget calls;
@@ -68,6 +84,7 @@ public final class FilterHook implements AutoCloseable {
     /**
      * @param timeoutMillis how long a call waits for its verdict
      * @param calls limits the number of calls in flight
+     * @param clients returns the address of a request's client, which may be behind a proxy
      * @throws IOException if the token file is unreadable or malformed
      */
     public FilterHook(
@@ -75,8 +92,10 @@ public final class FilterHook implements AutoCloseable {
             long timeoutMillis,
             Budget calls,
             EnumCounters<FilterOutcome> counters,
-            Supervisor supervisor)
+            Supervisor supervisor,
+            Function<Request, InetAddress> clients)
             throws IOException {
+        this.clients = clients;
         this.threads = supervisor.elasticPool("filter-hook");
         this.settings = settings;
         this.timeoutMillis = timeoutMillis;
@@ -137,8 +156,8 @@ public final class FilterHook implements AutoCloseable {
      *
      * @param passed runs on the requester's executor if the action passes; otherwise the requester receives an error
      */
-    void checkTap(Record payload, Requester requester, Runnable passed) {
-        requestVerdict(payload, FilterVerdict.of(settings.filterTaps()), requester, verdict -> {
+    void checkTap(Request request, Record payload, Requester requester, Runnable passed) {
+        requestVerdict(request, payload, FilterVerdict.of(settings.filterTaps()), requester, verdict -> {
             if (verdict == FilterVerdict.HOLD) {
                 throw new ServiceException(ErrorCode.HELD_BY_FILTER, "the filter is holding this for review");
             }
@@ -153,17 +172,26 @@ public final class FilterHook implements AutoCloseable {
      * @param onVerdict receives {@code PASS} or {@code HOLD} and must not block; on {@code REJECT}, the requester receives
      *     an error instead
      */
-    public void checkComment(Record payload, Requester requester, Consumer<FilterVerdict> onVerdict) {
+    public void checkComment(Request request, Record payload, Requester requester, Consumer<FilterVerdict> onVerdict) {
         if (client == null) {
             onVerdict.accept(FilterVerdict.PASS);
         } else {
-            requestVerdict(payload, FilterVerdict.of(settings.filterOnTimeout()), requester, onVerdict);
+            requestVerdict(request, payload, FilterVerdict.of(settings.filterOnTimeout()), requester, onVerdict);
         }
     }
 
     private void requestVerdict(
-            Record payload, FilterVerdict onTimeout, Requester requester, Consumer<FilterVerdict> onVerdict) {
-        call(requester.chargedTo(), Json.bytes(payload))
+            Request request,
+            Record payload,
+            FilterVerdict onTimeout,
+            Requester requester,
+            Consumer<FilterVerdict> onVerdict) {
+        FilterCall body = new FilterCall(
+                payload,
+                Optional.ofNullable(request.client()).map(peer -> NetUtil.toAddressString(clients.apply(request))),
+                Optional.ofNullable(request.header(HttpHeaderNames.USER_AGENT))
+                        .map(agent -> agent.substring(0, Math.min(agent.length(), USER_AGENT_CHARS_MAX))));
+        call(requester.chargedTo(), Json.bytes(body))
                 .thenAccept(response -> requester
                         .executor()
                         .execute(() -> requester.guard(() -> {

@@ -1,5 +1,5 @@
 /**
- * Unicode rules for user-generated text: validation, folding and phrase search. All character data comes from ICU.
+ * Unicode rules for user-generated text: validation, phrase search and fingerprints. All character data comes from ICU.
  * Start at {@link dev.likewise.node.text.UnicodeText} and {@link dev.likewise.node.text.Phrases}.
  *
  * <p>{@code packaging/build} removes most of ICU's locale data from the distribution, so only the root locale may be

@@ -1,11 +1,17 @@
 package dev.likewise.node.contract;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.service.SessionToken;
+import dev.likewise.node.testing.FakeNode;
 import dev.likewise.node.testing.NodeFixtures;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestNodes;
@@ -56,6 +62,13 @@ public final class CommentCases {
                         cases.queue("/v1/admin/comments/queue"),
                         cases.review("/v1/moderation/comments/"),
                         cases.review("/v1/admin/comments/"),
+                        cases.recent("/v1/moderation/comments"),
+                        cases.recent("/v1/admin/comments"),
+                        cases.appeals(),
+                        cases.bans("/v1/moderation/bans"),
+                        cases.bans("/v1/admin/bans"),
+                        cases.banned(),
+                        cases.changes(),
                         settings(),
                         list("/v1/me/blocked"),
                         list("/v1/me/restricted"),
@@ -336,6 +349,89 @@ public final class CommentCases {
                         .after(done("u1", "POST", top + "/reports", "{\"reason\":\"spam\"}"))
                         .after(done("u2", "PATCH", top, TEXT)),
                 review.named("a review of an unknown comment").rejected(404, "not-found"));
+    }
+
+    private Consumer<RunningNode> hidden() {
+        return done(
+                "mod",
+                "PUT",
+                top + "/status",
+                "{\"status\":\"filtered\",\"version\":\"" + Comment.versionOf("First!") + "\"}");
+    }
+
+    private static Consumer<RunningNode> ban(String user) {
+        return running -> running.send("PUT", "/v1/moderation/bans/" + user, "mod", "{}");
+    }
+
+    private List<ApiCase> recent(String path) {
+        return List.of(
+                ApiCase.of("no recent comments", "GET", path, path + "?author=u1&limit=1&cursor="),
+                ApiCase.of("an appealed comment of a banned user", "GET", path, path)
+                        .after(written("u2", top))
+                        .after(hidden())
+                        .after(done("u2", "POST", top + "/appeal", "{\"reason\":\"a joke\"}"))
+                        .after(ban("u2")));
+    }
+
+    private List<ApiCase> appeals() {
+        ApiCase appeal = call("an appeal", "POST", "/appeal");
+        ApiCase possible = appeal.after(written("u1", top)).after(hidden());
+        return List.of(
+                possible.sendingJson("{\"reason\":\"a joke\"}"),
+                possible.named("an appeal without a reason"),
+                possible.named("a second appeal")
+                        .after(done("u1", "POST", top + "/appeal", ""))
+                        .rejected(409, "conflict"),
+                appeal.named("an appeal of an unknown comment").rejected(404, "not-found"),
+                appeal.named("an appeal of another user's comment")
+                        .after(written("u2", top))
+                        .rejected(403, "not-allowed"));
+    }
+
+    private List<ApiCase> bans(String path) {
+        ApiCase ban = ApiCase.of("a ban without an end", "PUT", path + "/{account}", path + "/u2");
+        return List.of(
+                ban.named("a ban").sendingJson("{\"until\":\"2100-01-01T00:00:00.000Z\"}"),
+                ban.sendingJson("{}"),
+                ban.named("a ban that has already ended")
+                        .sendingJson("{\"until\":\"2020-01-01T00:00:00.000Z\"}")
+                        .rejectedFor("until"),
+                ban.named("lifting a ban").by("DELETE").gives(204),
+                ban.named("a lift whose write fails")
+                        .by("DELETE")
+                        .after(NodeFixtures::failing)
+                        .rejected(503, "outcome-unknown"),
+                ApiCase.of("the first of two bans", "GET", path, path + "?limit=1&cursor=")
+                        .after(ban("u2"))
+                        .after(ban("u3")));
+    }
+
+    private List<ApiCase> changes() {
+        Stamp stamp = new Stamp(Comment.timeIn(top), FakeNode.SELF);
+        Body answer = new Comment(Comment.CommentStatus.VISIBLE, "u1", "Yes.", reply, 0).body(1);
+        return List.of(ApiCase.of("changes of a thread", "GET", "/v1/changes", "/v1/changes?of=everything")
+                .after(written("u2", top))
+                .after(responded("u3", top, reply))
+                .after(running -> {
+                    running.node.events.tap(
+                            0,
+                            new RegisterKey(Subject.replies(top), fresh),
+                            CountingRule.tap(LwwRegister.NEVER, 1, 1, answer, stamp.time(), stamp));
+                    running.node.events.tap(
+                            0,
+                            new RegisterKey(Subject.likesOfComment(top), "u1"),
+                            CountingRule.tap(LwwRegister.NEVER, 1, stamp.time(), stamp));
+                }));
+    }
+
+    private List<ApiCase> banned() {
+        return Stream.of(
+                        byU1(ApiCase.of("a comment by a banned user", "POST", COMMENTS, UNDER_P1))
+                                .sendingJson(TEXT),
+                        call("a like by a banned user", "PUT", "/like"),
+                        call("a report by a banned user", "POST", "/reports"))
+                .map(call -> call.after(written("u2", top)).after(ban("u1")).rejected(403, "banned"))
+                .toList();
     }
 
     private static List<ApiCase> settings() {

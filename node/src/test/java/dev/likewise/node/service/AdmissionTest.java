@@ -64,6 +64,8 @@ public class AdmissionTest {
     private static final Set<String> BACK_END_ROUTES = Set.of(
             "POST /v1/likes:batch",
             "POST /v1/views",
+            "PUT /v1/moderation/bans/{account}",
+            "DELETE /v1/moderation/bans/{account}",
             "PUT /v1/posts/{post}/settings",
             "PUT /v1/posts/{post}/comment-settings");
 
@@ -78,7 +80,11 @@ public class AdmissionTest {
     private static final Set<String> MODERATION = Set.of(
             "PUT /v1/posts/{post}/comments/{id}/pin",
             "PUT /v1/posts/{post}/comments/{id}/status",
+            "POST /v1/posts/{post}/comments/{id}/appeal",
             "POST /v1/posts/{post}/comments/{id}/reports");
+
+    private static final String SENDER =
+            ",\"address\":\"127.0.0.1\",\"user_agent\":\"Java-http-client/" + System.getProperty("java.version") + "\"";
 
     private static final NewPostSettings ONLY_OK = new NewPostSettings(Optional.of("ok-[0-9]+"), 0);
 
@@ -92,7 +98,7 @@ public class AdmissionTest {
         hook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         hook.createContext("/", call -> {
             String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            hookRequests.add(hookRequest);
+            hookRequests.add(hookRequest.contains(SENDER) ? hookRequest.replace(SENDER, "") : "no sender");
             byte[] verdict = Json.bytes(Map.of("verdict", rejects.test(hookRequest) ? "reject" : "pass"));
             call.sendResponseHeaders(200, verdict.length);
             call.getResponseBody().write(verdict);
@@ -122,6 +128,7 @@ public class AdmissionTest {
                                 usual.reactions(),
                                 usual.editMillis(),
                                 0,
+                                usual.duplicatePosts(),
                                 url,
                                 Optional.empty(),
                                 LONG,

@@ -11,6 +11,7 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.http.server.Request;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.service.FilterHook.FilterVerdict;
 import dev.likewise.node.telemetry.EnumCounters;
@@ -64,7 +65,8 @@ class FilterHookCallTest {
                 Waits.TIMEOUT.toMillis(),
                 new Budget(Resource.FILTER_CALLS, 3, 25),
                 new EnumCounters<>(FilterOutcome.class),
-                new Supervisor())) {
+                new Supervisor(),
+                Request::client)) {
             return use.apply(filter);
         } finally {
             server.stop(0);

@@ -61,6 +61,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One in-memory replica that implements {@code node.api}. It follows the counting rule, and completes taps through a
@@ -384,11 +385,13 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
     public synchronized List<ElementRow> rowsOf(String user, Relation relation, Optional<ElementRow> after, int max) {
         failIfInjected();
         return registers.entrySet().stream()
-                .filter(register -> register.getKey().subject().relation() == relation
-                        && register.getKey().element().equals(user)
-                        && register.getValue().present())
-                .map(register ->
-                        ElementRow.of(register.getKey(), register.getValue().since()))
+                .filter(register -> register.getValue().present())
+                .flatMap(register -> Stream.concat(
+                        Stream.of(ElementRow.of(
+                                register.getKey(), register.getValue().since())),
+                        ElementRow.derivedFrom(register.getKey(), register.getValue()).stream()))
+                .filter(row ->
+                        row.subject().relation() == relation && row.element().equals(user))
                 .filter(row -> after.isEmpty() || row.compareTo(after.get()) > 0)
                 .sorted()
                 .limit(max)

@@ -153,7 +153,15 @@ public final class TestNodes {
     public static RunningNode withFilter(String url, String late) {
         CommentSettings usual = CommentSettings.DEFAULT;
         return new RunningNode(TestSettings.with(new CommentSettings(
-                usual.reactions(), usual.editMillis(), 0, Optional.of(url), Optional.empty(), LONG, late, "reject")));
+                usual.reactions(),
+                usual.editMillis(),
+                0,
+                usual.duplicatePosts(),
+                Optional.of(url),
+                Optional.empty(),
+                LONG,
+                late,
+                "reject")));
     }
 
     /** Creates a node that accepts plain user names and visitors, as under {@code dev}. */

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
@@ -63,6 +64,22 @@ enum CommentMutation implements Mutation {
             return DriverMutation.with(outcome, commit -> derivedOnlyAtOrigin(commit, Relation.QUEUE, self));
         }
     },
+    /** Only the node that has written a comment lists it among the recent ones. */
+    RECENT_NOT_DERIVED(Detector.disasters()) {
+        @Override
+        public StepOutcome outcome(StepOutcome outcome, ReplicaId self) {
+            return DriverMutation.with(outcome, commit -> derivedOnlyAtOrigin(commit, Relation.RECENT, self));
+        }
+    },
+
+    /** A ban has a rank, like a verdict, so a later lift in a region that has not received it loses. */
+    BAN_OUTRANKS_LIFT(Detector.scenario("bans-across-partitions")) {
+        @Override
+        public Body ban(Body correct) {
+            return Body.of(1, correct.bytes());
+        }
+    },
+
     /** A pin counts even if its comment is hidden or deleted. */
     PIN_IGNORES_STATUS(Detector.disasters()) {
         @Override

@@ -410,6 +410,7 @@ final class DisasterInvariants implements World.Checker {
         ConvergenceInvariants.requireCounts(members);
         members.forEach(world.erasures::checkConverged);
         members.forEach(node -> world.discussions.check(node, true));
+        world.discussions.checkBans(members);
         requireLastTaps(
                 members.get(0),
                 "no tap with the durability region is lost with one disk",

@@ -6,11 +6,14 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.comments.ModerationQueue;
+import dev.likewise.node.feature.comments.ReviewList;
 import dev.likewise.node.service.RegisterReader;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,9 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * The invariants of everything that depends on a comment: its place in the moderation queue, its pin, and the mention
+ * The invariants of everything that depends on a comment: its place in the moderators' lists, its pin, and the mention
  * of its author in the replies to it. They hold before convergence too.
  *
  * <p>What the production code shows is compared with the registers and with what {@link FeatureWorkload} has written.
@@ -38,6 +42,8 @@ final class DiscussionInvariants {
 
     private final Set<RegisterKey> filteredOnAdmission = new HashSet<>();
     private final Set<RegisterKey> filteredByVerdict = new HashSet<>();
+
+    private final Set<String> bannedOrLifted = new TreeSet<>();
 
     DiscussionInvariants(World world) {
         this.world = world;
@@ -61,6 +67,30 @@ final class DiscussionInvariants {
         }
     }
 
+    void decided(String user) {
+        bannedOrLifted.add(user);
+    }
+
+    static Instant timeAt(SimNode node) {
+        return Instant.ofEpochMilli(node.clock.wallMicros() / 1_000);
+    }
+
+    static Optional<Ban> banAt(SimNode node, String user, Instant time) {
+        return Ban.inEffect(node.process().reader().register(Ban.key(user)), time);
+    }
+
+    /** Checks the bans of converged members. */
+    void checkBans(List<SimNode> members) {
+        for (String user : bannedOrLifted) {
+            Optional<Ban> first = banAt(members.get(0), user, Instant.EPOCH);
+            members.forEach(node -> require(
+                    banAt(node, user, Instant.EPOCH).equals(first),
+                    "all members enforce the same ban, with the same end",
+                    node,
+                    Ban.key(user)));
+        }
+    }
+
     void replied(RegisterKey reply, CommentRow parent) {
         if (parent.key().subject().relation() == Relation.REPLY) {
             parents.put(reply, parent);
@@ -78,8 +108,12 @@ final class DiscussionInvariants {
 
     /** Returns the ids in a node's moderation queue. */
     List<String> queueAt(SimNode node) {
+        return idsIn(ReviewList.queue(node.process().reader()));
+    }
+
+    private static List<String> idsIn(ReviewList list) {
         List<String> ids = new ArrayList<>();
-        var unused = new ModerationQueue(node.process().reader()).scan("", (discussion, row) -> ids.add(row.id()));
+        var unused = list.scan(Optional.empty(), (discussion, row) -> ids.add(row.id()));
         return ids;
     }
 
@@ -94,6 +128,7 @@ final class DiscussionInvariants {
         }
         RegisterReader reader = node.process().reader();
         List<String> queue = queueAt(node);
+        List<String> recent = idsIn(ReviewList.recent(reader));
         keys.forEach((id, key) -> {
             Discussion discussion = new Discussion(reader, posts.get(id), null, Session.EMPTY);
             Optional<CommentRow> row = discussion.find(id);
@@ -109,6 +144,12 @@ final class DiscussionInvariants {
                     key);
             row.ifPresent(found -> {
                 checkQueue(node, reader, found, queue.contains(id));
+                require(
+                        Collections.frequency(recent, id)
+                                == (found.comment().status() == CommentStatus.DELETED ? 0 : 1),
+                        "the list of recent comments has each undeleted comment once",
+                        node,
+                        key);
                 checkMention(node, reader, found, discussion.mention(found));
             });
         });

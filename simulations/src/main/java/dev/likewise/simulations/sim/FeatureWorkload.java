@@ -10,6 +10,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.CommentWrites;
 import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
@@ -18,6 +19,7 @@ import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.Importer;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.simulations.sim.Counters.Counter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +27,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Users who like, follow, share, comment, reply, edit, delete, pin and report, moderators, and an operator who imports
+ * Users who like, follow, share, comment, reply, edit, delete, pin and report, moderators who give verdicts and ban them, and an operator who imports
  * an old dump and erases some of these users and their posts. The production {@link CommentWrites} decides what they
  * write. The ids are not those of {@link Workload}, whose invariants do not expect erasures.
  *
@@ -40,6 +42,8 @@ final class FeatureWorkload {
     private static final List<String> POSTS = List.of("q0", "q1");
     private static final String MODERATOR = "moderator";
     private static final int HELD_PERCENT = 25;
+    private static final int BANNED_PERCENT = 60;
+    private static final int BAN_MILLIS_MAX = 60_000;
     private static final int ACTIONS = 100;
     private static final int ADDED_PERCENT = 70;
     private static final int REQUESTS_MAX = 3;
@@ -58,6 +62,7 @@ final class FeatureWorkload {
         REPORT,
         VERDICT,
         PIN,
+        BAN,
         IMPORT
     }
 
@@ -76,6 +81,7 @@ final class FeatureWorkload {
             Action.VERDICT,
             Action.VERDICT,
             Action.PIN,
+            Action.BAN,
             Action.IMPORT);
 
     private final World world;
@@ -131,6 +137,17 @@ final class FeatureWorkload {
             case REPORT -> report(node, recent, user);
             case VERDICT -> moderate(node, recent, random.pick(List.of(CommentStatus.values())));
             case PIN -> pin(node, recent);
+            case BAN -> {
+                if (random.chance(BANNED_PERCENT)) {
+                    ban(
+                            node,
+                            user,
+                            Optional.of(
+                                    DiscussionInvariants.timeAt(node).plusMillis(random.between(1, BAN_MILLIS_MAX))));
+                } else {
+                    lift(node, user);
+                }
+            }
             case IMPORT -> importDump(node, post, user);
         }
     }
@@ -205,6 +222,22 @@ final class FeatureWorkload {
                         postOf(key),
                         MODERATOR,
                         writesOf(node, postOf(key), MODERATOR).pin(row.id())));
+    }
+
+    /** Bans a user. A ban only stops requests, so the user goes on writing, as in a region that it has not reached. */
+    void ban(SimNode node, String user, Optional<Instant> until) {
+        decide(node, user, RegisterUpdate.put(Ban.key(user), world.mutation.ban(new Ban(until).toBody())));
+    }
+
+    void lift(SimNode node, String user) {
+        decide(node, user, RegisterUpdate.set(Ban.key(user), false));
+    }
+
+    private void decide(SimNode node, String user, RegisterUpdate decision) {
+        if (!world.erasures.knows(node, new Erasure(Erasure.Kind.USER, user))) {
+            world.discussions.decided(user);
+            writeInTurn(node.process(), List.of(List.of(decision.toWrite(TapRequest.Age.now()))));
+        }
     }
 
     /** Imports a like and a comment with the production {@link Importer}, like {@code likewise import --force}. */

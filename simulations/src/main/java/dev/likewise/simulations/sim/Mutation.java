@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import com.google.errorprone.annotations.Immutable;
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
@@ -153,6 +154,11 @@ interface Mutation {
 
     /** Returns whether a node shows a comment as pinned. */
     default boolean isPinned(boolean correct, boolean hasPin) {
+        return correct;
+    }
+
+    /** Returns the body that a node writes for a ban. */
+    default Body ban(Body correct) {
         return correct;
     }
 

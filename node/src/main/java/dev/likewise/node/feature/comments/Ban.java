@@ -32,7 +32,11 @@ public record Ban(@JsonSetter(nulls = Nulls.AS_EMPTY) Optional<Instant> until) {
         return Optional.of(register)
                 .filter(LwwRegister::present)
                 .map(held -> Json.read(held.body().bytes(), Ban.class))
-                .filter(ban -> ban.until.map(now::isBefore).orElse(true));
+                .filter(ban -> ban.lastsBeyond(now));
+    }
+
+    boolean lastsBeyond(Instant time) {
+        return until.map(time::isBefore).orElse(true);
     }
 
     /** Encodes this ban as the body of its register. */

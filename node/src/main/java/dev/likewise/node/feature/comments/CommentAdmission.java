@@ -17,8 +17,13 @@ import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.service.FilterHook;
 import dev.likewise.node.service.FilterHook.FilterVerdict;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.EnumCounters;
+import java.time.Clock;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -26,11 +31,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a user may comment, based on rate limits, the post's policy and the filter hook.
+ * Decides whether a user may comment, based on bans, rate limits, the post's policy, duplicates and the filter hook.
  */
 final class CommentAdmission {
     private static final int KILOBYTE = 1_000;
 
+    private static final DateTimeFormatter BAN_END =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final RegisterReader reader;
+    private final Clock clock;
+    private final Duplicates duplicates;
     private final FilterHook filter;
     private final ObjIntConsumer<String> userLimit;
     private final ObjIntConsumer<Request> addressLimit;
@@ -40,6 +51,10 @@ final class CommentAdmission {
 
     CommentAdmission(SharedServices shared, EnumCounters<CommentEvent> events) {
         CommentSettings settings = shared.services().settings().comments();
+        this.reader = shared.reader();
+        this.clock = shared.services().clock();
+        this.duplicates =
+                new Duplicates(settings.duplicatePosts(), shared.services().nanos());
         this.filter = shared.admission().filter();
         RateLimits rates = shared.services().rates();
         this.userLimit = rates.perMinute("comments of this user", settings.userPerMinute());
@@ -55,11 +70,29 @@ final class CommentAdmission {
     }
 
     /**
-     * Charges one comment, edit or report to the rate limits.
+     * Rejects a banned user. Blocks on disk I/O.
      *
-     * @throws ServiceException if the user or the address has exceeded its limit
+     * @throws ServiceException 403 if the user is banned
      */
-    void chargeRateLimits(Request request, String user) {
+    void requireNotBanned(String user) {
+        Optional<Ban> ban = Ban.inEffect(reader.register(Ban.key(user)), clock.instant());
+        if (ban.isPresent()) {
+            events.count(CommentEvent.CLOSED);
+            String end = ban.get()
+                    .until()
+                    .map(time -> " until " + BAN_END.format(time))
+                    .orElse("");
+            throw new ServiceException(ErrorCode.BANNED, "You are banned from comments" + end + ".");
+        }
+    }
+
+    /**
+     * Admits one comment, edit, report or appeal, and charges it to the rate limits. Blocks on disk I/O.
+     *
+     * @throws ServiceException if the user is banned, or the user or the address has exceeded its limit
+     */
+    void admit(Request request, String user) {
+        requireNotBanned(user);
         // Check the user first, so that one rejected user cannot exhaust the limit of a shared address.
         userLimit.accept(user, 1);
         addressLimit.accept(request, 1);
@@ -112,9 +145,11 @@ final class CommentAdmission {
      */
     void admitText(Request request, Draft draft, Requester requester, Consumer<CommentStatus> admitted) {
         String user = request.caller().user();
-        chargeRateLimits(request, user);
+        admit(request, user);
         requireOpen(draft, user);
-        CommentStatus status = draft.status().get();
+        CommentStatus status = isDuplicate(draft, user)
+                ? CommentStatus.PENDING
+                : draft.status().get();
         Subject subject = draft.key().subject();
         FilterRequest payload = new FilterRequest(
                 "comment",
@@ -126,9 +161,20 @@ final class CommentAdmission {
                 Comment.versionOf(draft.text()),
                 status.label());
         filter.checkComment(
+                request,
                 payload,
                 requester,
                 verdict -> admitted.accept(verdict == FilterVerdict.HOLD ? CommentStatus.PENDING : status));
+    }
+
+    /** Authors may thank every commenter under their own posts with the same words. */
+    private boolean isDuplicate(Draft draft, String user) {
+        boolean isDuplicate =
+                !draft.postAuthor().equals(Optional.of(user)) && duplicates.add(draft.post(), user, draft.text());
+        if (isDuplicate) {
+            events.count(CommentEvent.DUPLICATE);
+        }
+        return isDuplicate;
     }
 
     private void requireOpen(Draft draft, String user) {

@@ -8,6 +8,9 @@ public enum CommentEvent {
     /** A moderator set a status other than deleted. */
     MODERATED,
     REPORTED,
-    /** The comment was rejected by the post's settings or a block. */
+    APPEALED,
+    /** The comment was held because its text has appeared under many posts. */
+    DUPLICATE,
+    /** The comment was rejected by the post's settings or a ban. */
     CLOSED
 }

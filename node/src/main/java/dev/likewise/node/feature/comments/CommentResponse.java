@@ -19,6 +19,7 @@ import java.util.Optional;
  *
  * @param parent the top-level comment of a reply
  * @param mention see {@link Discussion#mention}
+ * @param appeal only for the comment's author
  * @param likes empty if the viewer hides counts
  * @param liked empty for an anonymous viewer
  */
@@ -35,6 +36,7 @@ record CommentResponse(
         Optional<Instant> editedAt,
         CommentStatus status,
         @JsonInclude(NON_DEFAULT) boolean locked,
+        Optional<Discussion.AppealState> appeal,
         Optional<Long> likes,
         Optional<Boolean> liked,
         long replies,
@@ -59,6 +61,7 @@ record CommentResponse(
                         .map(Instant::ofEpochMilli),
                 discussion.isWrittenByViewer(row) ? row.status().apparent() : row.status(),
                 comment.locked(),
+                discussion.isWrittenByViewer(row) ? discussion.appealState(row) : Optional.empty(),
                 like.flatMap(own -> discussion.likeCount(likes, own)),
                 discussion.viewer() == null ? Optional.empty() : like.map(SessionOverlay::liked),
                 row.isReply() ? 0 : discussion.count(Subject.replies(row.id())),

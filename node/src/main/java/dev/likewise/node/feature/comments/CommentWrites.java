@@ -77,7 +77,7 @@ public record CommentWrites(Discussion discussion) {
 
     /**
      * Reports a comment, and queues it by copying its text. A repeated report must not requeue a moderated comment,
-     * unless the comment was edited in between.
+     * unless the comment was edited in between. A report by the comment's author is an appeal.
      */
     public List<RegisterUpdate> report(CommentRow row, String reason) {
         RegisterReader reader = discussion.reader();

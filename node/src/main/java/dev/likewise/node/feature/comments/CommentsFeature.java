@@ -7,6 +7,7 @@ import static io.netty.handler.codec.http.HttpMethod.PUT;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.IdempotencyRecords;
+import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
@@ -49,10 +50,13 @@ public final class CommentsFeature implements Feature, PostExtra {
     private final PageRoutes pages;
     private final WriteRoutes writes;
     private final ModerationRoutes moderation;
-    private final QueueRoutes queue;
+    private final ReviewRoutes reviews;
+    private final BanRoutes bans;
+    private final OwnCell cell;
     private final AuthorRoutes authors;
 
-    public CommentsFeature(SharedServices shared, ReplicaId self, IdempotencyRecords idempotencyRecords) {
+    public CommentsFeature(SharedServices shared, ReplicaId self, OwnCell cell, IdempotencyRecords idempotencyRecords) {
+        this.cell = cell;
         this.shared = shared;
         this.services = shared.services();
         CommentAdmission admission = new CommentAdmission(shared, events);
@@ -66,7 +70,8 @@ public final class CommentsFeature implements Feature, PostExtra {
                 idempotencyRecords,
                 services.settings().comments().editMillis());
         moderation = new ModerationRoutes(shared, admission, events);
-        queue = new QueueRoutes(shared);
+        reviews = new ReviewRoutes(shared);
+        bans = new BanRoutes(shared);
         authors = new AuthorRoutes(shared, admission);
     }
 
@@ -76,7 +81,7 @@ public final class CommentsFeature implements Feature, PostExtra {
      * @param bind maps a node's handler to the route to register, so that a gateway can substitute its own
      */
     static List<RouteSpec> routeTable(Function<Function<CommentsFeature, Route>, Route> bind) {
-        return List.of(
+        Stream<RouteSpec> ofUsers = Stream.of(
                 RouteSpec.changeWithBody(POST, COMMENTS, bind.apply(feature -> feature.writes::add)),
                 RouteSpec.get(COMMENTS, bind.apply(feature -> feature.pages::comments)),
                 RouteSpec.get(COMMENT, bind.apply(feature -> feature.pages::comment)),
@@ -91,16 +96,48 @@ public final class CommentsFeature implements Feature, PostExtra {
                 RouteSpec.changeWithBody(POST, COMMENT + "/reports", bind.apply(feature -> feature.moderation::report)),
                 RouteSpec.changeWithBody(PUT, COMMENT + "/status", bind.apply(feature -> feature.moderation::setStatus))
                         .allow(Role.MODERATOR),
-                RouteSpec.get("/v1/moderation/queue", bind.apply(feature -> feature.queue::page))
-                        .allow(Role.MODERATOR),
-                RouteSpec.get("/v1/moderation/comments/{id}", bind.apply(feature -> feature.queue::comment))
-                        .allow(Role.MODERATOR),
+                RouteSpec.changeWithBody(POST, COMMENT + "/appeal", bind.apply(feature -> feature.moderation::appeal)),
                 RouteSpec.get("/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::getPolicy)),
                 RouteSpec.changeWithBody(
                         PUT, "/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::putPolicy)),
                 RouteSpec.get("/v1/me/hidden-words", bind.apply(feature -> feature.authors::words)),
                 RouteSpec.changeWithBody(
                         PUT, "/v1/me/hidden-words", bind.apply(feature -> feature.authors::putHiddenWords)));
+        Stream<RouteSpec> ofModerators = moderatorRoutes(
+                "/v1/moderation",
+                "/queue",
+                handler -> bind.apply(feature -> feature.requiringScope(handler.apply(feature))));
+        return Stream.concat(ofUsers, ofModerators.map(spec -> spec.allow(Role.MODERATOR)))
+                .toList();
+    }
+
+    /** Returns the routes that only moderators use, which both ports have under different paths. */
+    private static Stream<RouteSpec> moderatorRoutes(
+            String prefix, String queue, Function<Function<CommentsFeature, Route>, Route> bind) {
+        return Stream.of(
+                RouteSpec.get(prefix + queue, bind.apply(feature -> feature.reviews::queue)),
+                RouteSpec.get(prefix + "/comments", bind.apply(feature -> feature.reviews::recent)),
+                RouteSpec.get(prefix + "/comments/{id}", bind.apply(feature -> feature.reviews::comment)),
+                RouteSpec.get(prefix + "/bans", bind.apply(feature -> feature.bans::page)),
+                RouteSpec.changeWithBody(PUT, prefix + "/bans/{account}", bind.apply(feature -> feature.bans::ban)),
+                RouteSpec.change(DELETE, prefix + "/bans/{account}", bind.apply(feature -> feature.bans::lift)));
+    }
+
+    private Route requiringScope(Route route) {
+        return (request, responder) -> {
+            services.credentials().requireScope(request, ModerationRoutes.SCOPE);
+            inFirstCell(route).handle(request, responder);
+        };
+    }
+
+    /** A node of another cell has no comments, and its empty lists would tell a moderator that all is well. */
+    private Route inFirstCell(Route route) {
+        return (request, responder) -> {
+            if (!cell.range().contains(0)) {
+                throw cell.misdirected("cell " + cell.name() + " has no comments (expected: a node of the first cell)");
+            }
+            route.handle(request, responder);
+        };
     }
 
     @Override
@@ -112,10 +149,11 @@ public final class CommentsFeature implements Feature, PostExtra {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return Stream.of(
-                        RouteSpec.get("/v1/admin/comments/queue", queue::pageAsAdmin),
-                        RouteSpec.get("/v1/admin/comments/{id}", queue::commentAsAdmin),
-                        RouteSpec.changeWithBody(PUT, "/v1/admin/comments/{id}/status", moderation::setStatusAsAdmin))
+        RouteSpec verdict = RouteSpec.changeWithBody(
+                PUT, "/v1/admin/comments/{id}/status", inFirstCell(moderation::setStatusAsAdmin));
+        return Stream.concat(
+                        moderatorRoutes("/v1/admin", "/comments/queue", handler -> inFirstCell(handler.apply(this))),
+                        Stream.of(verdict))
                 .map(spec -> services.afterInitialSync(spec).allow(Role.MODERATOR))
                 .toList();
     }

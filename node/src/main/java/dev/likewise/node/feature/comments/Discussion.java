@@ -2,6 +2,7 @@ package dev.likewise.node.feature.comments;
 
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -91,6 +92,13 @@ public final class Discussion {
      * @param last the id of the row after which the next page starts; empty if no rows follow
      */
     record Page(List<CommentRow> rows, Optional<String> last) {}
+
+    /** Whether the author of a comment that a moderator has hidden has appealed, and with what result. */
+    enum AppealState {
+        AVAILABLE,
+        PENDING,
+        REJECTED
+    }
 
     private final RegisterReader reader;
     private final String post;
@@ -341,6 +349,28 @@ public final class Discussion {
         return canSeeUndeleted(row)
                 || row.status().apparent() == CommentStatus.VISIBLE
                 || (row.status() == CommentStatus.RESTRICTED && isViewerPostAuthor());
+    }
+
+    /** Returns a comment's appeal, which is stored as a report by its own author (ADR 0068). */
+    Optional<CommentReport> appealOf(CommentRow row) {
+        return row.status() == CommentStatus.DELETED
+                ? Optional.empty()
+                : CommentReport.in(reader.register(new RegisterKey(
+                                Subject.reports(row.id()), row.comment().author()))
+                        .body());
+    }
+
+    /** Returns the state of a comment's appeal, or empty unless a moderator has hidden the comment. */
+    Optional<AppealState> appealState(CommentRow row) {
+        if (!row.comment().locked()) {
+            return Optional.empty();
+        }
+        if (appealOf(row).isEmpty()) {
+            return Optional.of(AppealState.AVAILABLE);
+        }
+        boolean isQueued =
+                !reader.elementsAfter(Subject.reportedTexts(row.id()), "", 1).isEmpty();
+        return Optional.of(isQueued ? AppealState.PENDING : AppealState.REJECTED);
     }
 
     /** Returns whether a row is listed for the viewer on a page of its own subject. */

@@ -6,6 +6,7 @@ import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.feature.comments.Discussion.AppealState;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
@@ -26,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** The routes that change a comment's status or request a change: deletions, verdicts, approvals and reports. */
+/** The routes that change a comment's status or request a change: deletions, verdicts, approvals, reports and appeals. */
 final class ModerationRoutes {
     /** The scope that identifies a moderator. */
     static final String SCOPE = "moderate";
@@ -243,15 +244,45 @@ final class ModerationRoutes {
         String reason = reason(request);
         services.pool().run(responder, () -> {
             CommentRow row = discussion.require(id, discussion::canReport);
+            if (discussion.isWrittenByViewer(row)) {
+                throw new ServiceException(
+                        ErrorCode.NOT_ALLOWED, "you cannot report your own comment; delete it instead");
+            }
             CommentWrites planner = new CommentWrites(discussion);
             boolean first = !planner.hasReported(row);
             List<RegisterUpdate> writes = planner.report(row, reason);
-            admission.chargeRateLimits(request, user);
+            admission.admit(request, user);
             shared.writer().write(request, responder, writes, result -> {
                 if (first) {
                     events.count(CommentEvent.REPORTED);
                 }
                 responder.respond(Responses.noContent());
+            });
+        });
+    }
+
+    /** {@code POST /v1/posts/{post}/comments/{id}/appeal}. */
+    void appeal(Request request, Responder responder) {
+        String user = services.credentials().requireAccount(request);
+        Discussion discussion = CommentRequests.discussion(shared, request, user);
+        String id = CommentRequests.id(request);
+        String reason = reason(request);
+        services.pool().run(responder, () -> {
+            CommentRow row = discussion.require(id, discussion::canSeeUndeleted);
+            if (!discussion.isWrittenByViewer(row)) {
+                throw new ServiceException(ErrorCode.NOT_ALLOWED, "only its author can appeal a comment");
+            }
+            AppealState state = discussion
+                    .appealState(row)
+                    .orElseThrow(() -> new ServiceException(
+                            ErrorCode.CONFLICT, "only a comment that a moderator has hidden can be appealed"));
+            if (state != AppealState.AVAILABLE) {
+                throw new ServiceException(ErrorCode.CONFLICT, "a comment can be appealed only once");
+            }
+            admission.admit(request, user);
+            shared.writer().write(request, responder, new CommentWrites(discussion).report(row, reason), result -> {
+                events.count(CommentEvent.APPEALED);
+                respond(responder, discussion, row);
             });
         });
     }

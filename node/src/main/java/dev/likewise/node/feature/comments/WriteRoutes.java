@@ -328,6 +328,7 @@ final class WriteRoutes {
         }
         services.pool().run(responder, () -> {
             discussion.require(id, discussion::canSeeUndeleted);
+            admission.requireNotBanned(discussion.viewer());
             tap.run();
         });
     }

@@ -273,7 +273,8 @@ final class AdoptRoute implements Route {
                             ? () -> shared.admission().admitTap(request, move.asTap(), verdict, admitted)
                             : () -> move.copy()
                                     .ifPresentOrElse(
-                                            copy -> shared.admission().admitAdopted(copy.key(), verdict, admitted),
+                                            copy -> shared.admission()
+                                                    .admitAdopted(request, copy.key(), verdict, admitted),
                                             admitted));
         }
 

@@ -66,6 +66,7 @@ public final class Problems {
             case WORK_REQUIRED -> type(code, 403, "A new visitor must solve a challenge");
             case NOT_ALLOWED -> type(code, 403, "The user may not perform this action on the comment");
             case COMMENTS_CLOSED -> type(code, 403, "The user may not comment on this post");
+            case BANNED -> type(code, 403, "The user is banned from comments");
             case REJECTED_BY_FILTER -> type(code, 403, "The site's filter rejected the request");
             case HELD_BY_FILTER -> type(code, 403, "The site's filter is holding this like");
             case NOT_FOUND -> type(code, 404, "The resource was not found");

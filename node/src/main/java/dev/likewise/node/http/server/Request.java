@@ -27,13 +27,14 @@ public final class Request {
 
     private static final byte[] NO_BODY = new byte[0];
 
-    /** The headers that the routes of comments read, besides the session. */
+    /** The headers that the routes of comments and the filter hook read, besides the session. */
     private static final List<AsciiString> HEADERS_OF_WRITES = List.of(
             HeaderNames.IDEMPOTENCY_KEY,
             HeaderNames.PREFER,
             HeaderNames.TAP_AGE,
             HeaderNames.TAP_BEFORE,
-            HeaderNames.TAP_TIME);
+            HeaderNames.TAP_TIME,
+            HttpHeaderNames.USER_AGENT);
 
     private final RouteSpec spec;
     private final Router.Match match;

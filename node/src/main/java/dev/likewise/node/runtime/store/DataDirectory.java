@@ -42,7 +42,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class DataDirectory {
     /** The only format that this version writes and reads. */
-    private static final int FORMAT = 6;
+    private static final int FORMAT = 7;
 
     private static final String USE_ANOTHER_DIRECTORY = ", or use another data directory";
     private static final String UNFINISHED = "db.new";

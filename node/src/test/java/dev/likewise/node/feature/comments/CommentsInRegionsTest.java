@@ -81,6 +81,28 @@ class CommentsInRegionsTest {
     }
 
     @Test
+    void banReachesAllRegionsAfterThePartitionAndSoDoesItsLift() {
+        String ban = "/v1/moderation/bans/spammer";
+        duringPartition(() -> {
+            site.as(us, "mod", "moderate").call("PUT", ban).is(200);
+            site.as(us, "spammer").tryComment(post, "rejected").isProblem(403, "banned");
+            site.as(eu, "spammer").comment(post, "concurrent");
+        });
+        for (Node node : List.of(us, sibling, eu)) {
+            site.as(node, "spammer").tryComment(post, "rejected").isProblem(403, "banned");
+            assertThat(site.as(node, "mod", "moderate")
+                            .get("/v1/moderation/comments?limit=1")
+                            .findValuesAsText("text"))
+                    .containsExactly("concurrent");
+        }
+
+        duringPartition(() -> site.as(eu, "mod", "moderate").call("DELETE", ban).is(204));
+
+        site.as(us, "spammer").comment(post, "back");
+        everywhere(2, "concurrent", "back");
+    }
+
+    @Test
     void editInAnotherRegionDoesNotUndoVerdict() {
         String id = site.as(us, "alice").comment(post, "spam");
 

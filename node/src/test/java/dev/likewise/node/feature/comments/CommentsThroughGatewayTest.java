@@ -16,6 +16,9 @@ class CommentsThroughGatewayTest {
     class ModerationViaGateway extends ModerationTest {}
 
     @Nested
+    class SpamViaGateway extends SpamTest {}
+
+    @Nested
     class BlocksViaGateway extends BlocksTest {}
 
     @Nested

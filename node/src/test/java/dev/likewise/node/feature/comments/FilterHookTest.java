@@ -72,6 +72,7 @@ class FilterHookTest {
                                 "http://127.0.0.1:" + filter.getAddress().getPort() + "/check")
                         .with("filter-token-file", token.toString())
                         .with("filter-timeout", "2s")
+                        .with("trusted-proxies", "127.0.0.1")
                         .with("filter-taps", "pass"));
     }
 
@@ -95,10 +96,25 @@ class FilterHookTest {
         assertThat(HOOK_REQUESTS)
                 .contains("Bearer s3cret {\"type\":\"comment\",\"post\":\"" + post + "\",\"comment\":\"" + fine
                         + "\",\"user\":\"alice\",\"text\":\"fine\",\"version\":\"" + Comment.versionOf("fine")
-                        + "\",\"status\":\"visible\"}");
+                        + "\",\"status\":\"visible\",\"address\":\"127.0.0.1\",\"user_agent\":\"Java-http-client/"
+                        + System.getProperty("java.version") + "\"}");
         assertThat(site.as(node, "").texts(post)).containsExactly("fine");
         site.as(node, "filter", "moderate").moderate(post, held, "visible").is(200);
         assertThat(site.as(node, "").texts(post)).containsExactly("fine", "hold");
+    }
+
+    @Test
+    void filterReceivesTheAddressBehindTheProxyAndTheUserAgent() {
+        String[] headers = {"X-Forwarded-For", "198.51.100.1, 2001:db8::7", "User-Agent", "Bot/" + "x".repeat(600)};
+
+        alice.call("POST", comments(post), Map.of("text", "fine"), headers).is(201);
+        alice.call("PUT", "/v1/me/likes/" + post, Map.of(), headers).is(201);
+
+        assertThat(HOOK_REQUESTS)
+                .filteredOn(hookRequest -> hookRequest.contains(post))
+                .hasSize(2)
+                .allMatch(hookRequest -> hookRequest.endsWith(
+                        ",\"address\":\"2001:db8::7\",\"user_agent\":\"Bot/" + "x".repeat(508) + "\"}"));
     }
 
     @Test

@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every form of key and value against bytes that must stay readable: {@code store/format-6.txt}. */
+/** Every form of key and value against bytes that must stay readable: {@code store/format-7.txt}. */
 class GoldenFormatTest {
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_767_225_600_000_000L);
     private static final RegisterKey KEY = new RegisterKey(new Subject(Relation.of(1), "post"), "usér");
@@ -226,7 +226,7 @@ class GoldenFormatTest {
 
     private static Map<String, byte[]> golden() {
         Map<String, byte[]> forms = new LinkedHashMap<>();
-        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-6.txt")) {
+        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-7.txt")) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))

@@ -1,28 +1,52 @@
-// The moderation page on a node's admin port: the comments that await review, oldest first.
+// The moderation page on a node's admin port: the queue, recent comments, one user's comments, and bans.
 import { h, masthead, plural, text } from "./dom.js";
 import { id, clientFor } from "./net.js";
 import { ensureAuthorized, withSignOut } from "./token.js";
 
 const PAGE = 20;
 const EMPTY_POLL_MS = 5000;
-const WHY = { pending: "held by the filter", filtered: "hidden words", restricted: "restricted" };
-const DONE = { visible: "Approved", filtered: "Filtered", deleted: "Deleted" };
+const DAY_MS = 86_400_000;
+const DONE = { visible: "Approved", filtered: "Hidden", deleted: "Deleted" };
+const STATUS = { pending: "held", filtered: "hidden words", restricted: "restricted", blocked: "blocked by a user" };
+const BAN_DAYS = { "1 day": 1, "7 days": 7, "30 days": 30, "Until lifted": 0 };
+const ACTIONS = "Approve shows a comment to everybody, Hide only to its author. Delete removes it permanently.";
+
+const VIEWS = {
+  "": {
+    tab: "To review",
+    title: "Comments to review",
+    help: "Oldest first. " + ACTIONS,
+    path: "/v1/admin/comments/queue?",
+    empty: ["No comments to review", "Reported, held and appealed comments appear here automatically."],
+  },
+  recent: {
+    tab: "Recent",
+    title: "Recent comments",
+    help: "Newest first, under all posts. " + ACTIONS,
+    path: "/v1/admin/comments?",
+    empty: ["No comments yet", "New comments appear here automatically."],
+  },
+  bans: {
+    tab: "Bans",
+    title: "Banned users",
+    help: "They cannot write, edit, like or report comments in any region.",
+    path: "/v1/admin/bans?",
+    empty: ["Nobody is banned", "To ban a user, choose Ban on one of their comments."],
+  },
+};
 
 const node = clientFor("");
-const heading = h("h2", { className: "headline", tabIndex: -1, text: "Comments to review" });
+const tabs = h("nav", { className: "views", ariaLabel: "Lists" });
+const heading = h("h2", { className: "headline", tabIndex: -1 });
+const help = h("p", { className: "muted" });
 const list = h("ol");
-const empty = h(
-  "section",
-  { className: "empty", hidden: true },
-  h("h3", { text: "No comments to review" }),
-  h("p", { className: "muted", text: "Reported comments, and those that the filter or hidden words hold back, appear here automatically." }),
-);
+const empty = h("section", { className: "empty", hidden: true }, h("h3"), h("p", { className: "muted" }));
 const errorLine = h("p", { className: "bad", role: "alert" });
 const statusLine = h("p", { className: "visually-hidden", role: "status" });
 const more = h("button", { type: "button", hidden: true, onclick: () => read() });
-/** Where the next page begins; null for the start of the queue. */
-let cursor = null;
-let reading = false;
+
+/** The list that is shown, with its cursor. Each visit creates a new object, so that a late response is recognized. */
+let view;
 let timer;
 
 export async function main() {
@@ -30,91 +54,193 @@ export async function main() {
   const hint = "Use a token with the role moderator, or one from your identity provider with the scope moderate.";
   if (!(await ensureAuthorized(node, "/v1/admin/comments/queue?limit=1", hint))) return;
   const bar = withSignOut(masthead("Moderation", { Health: "/" }));
-  const help = h("p", { className: "muted", text: "Oldest first. Approve shows a comment to everybody, Filter only to its author. Delete removes it permanently." });
-  document.body.append(bar, h("main", { className: "queue" }, h("div", {}, heading, help), list, empty, errorLine, more, statusLine));
-  await read();
+  // A click on the current tab changes no URL, but should load what is new.
+  const onclick = ({ target }) => target.ariaCurrent && show();
+  tabs.append(...Object.entries(VIEWS).map(([name, { tab }]) => h("a", { href: "#" + name, text: tab, onclick })));
+  document.body.append(bar, h("main", { className: "queue" }, tabs, h("div", {}, heading, help), list, empty, errorLine, more, statusLine));
+  addEventListener("hashchange", () => {
+    show();
+    heading.focus();
+  });
+  await show();
+}
+
+const commentsOf = (author) => `/v1/admin/comments?author=${id(author)}&`;
+
+function show() {
+  const author = new URLSearchParams(location.hash.slice(1)).get("author");
+  const name = Object.keys(VIEWS).find((key) => "#" + key === location.hash) ?? "";
+  view = author
+    ? { title: "Comments of " + author, help: "Newest first. " + ACTIONS, path: commentsOf(author), empty: ["No comments", "Deleted comments are not listed."] }
+    : { ...VIEWS[name], isQueue: name === "" };
+  for (const tab of tabs.children) tab.ariaCurrent = tab.text === view.tab ? "page" : null;
+  text(heading, view.title);
+  text(help, view.help);
+  view.empty.forEach((words, i) => text(empty.children[i], words));
+  list.replaceChildren();
+  empty.hidden = more.hidden = true;
+  return read();
 }
 
 async function read() {
-  if (reading) return;
-  reading = true;
+  const reading = view;
+  if (reading.busy) return;
+  reading.busy = true;
   clearTimeout(timer);
   const hadFocus = document.activeElement === more;
+  let fresh = [];
+  let failure = "";
   try {
-    let fresh;
-    // A page may be empty although the queue continues.
+    // A page may be empty although the list continues.
     do {
-      const page = await node.get(`/v1/admin/comments/queue?limit=${PAGE}${cursor ? "&cursor=" + id(cursor) : ""}`);
-      fresh = page.comments.filter((comment) => ![...list.children].some((item) => item.dataset.id === comment.id)).map((comment) => itemOf(comment));
-      cursor = page.next_cursor;
-    } while (cursor && fresh.length === 0);
-    list.append(...fresh);
-    text(errorLine, "");
-    if (hadFocus) (fresh[0]?.firstChild ?? heading).focus();
+      const page = await node.get(`${reading.path}limit=${PAGE}&cursor=${id(reading.cursor ?? "")}`);
+      fresh = (page.bans?.map(banItem) ?? page.comments.map((comment) => commentItem(comment))).filter((item) => ![...list.children].some((shown) => shown.dataset.id === item.dataset.id));
+      reading.cursor = page.next_cursor;
+    } while (reading.cursor && fresh.length === 0 && reading === view);
   } catch (problem) {
     // The token has changed. The page prompts for the new one after a reload.
     if (problem.status === 401 || problem.status === 403) location.reload();
-    text(errorLine, "The queue cannot be read: " + problem.message);
+    failure = "The list cannot be read: " + problem.message;
   }
-  reading = false;
-  const failed = errorLine.textContent !== "";
-  text(more, failed ? "Try again" : "Show more");
-  more.hidden = !failed && !cursor;
-  empty.hidden = failed || list.children.length > 0;
+  reading.busy = false;
+  if (reading !== view) return;
+  list.append(...fresh);
+  if (hadFocus && !failure) (fresh[0]?.firstChild ?? heading).focus();
+  text(errorLine, failure);
+  text(more, failure ? "Try again" : "Show more");
+  more.hidden = !failure && !view.cursor;
+  empty.hidden = failure !== "" || list.children.length > 0;
   if (list.children.length === 0) timer = setTimeout(read, EMPTY_POLL_MS);
 }
 
-function itemOf(comment, warning = "") {
-  const item = h("li", { "data-id": comment.id });
-  const note = h("p", { className: "bad", role: "alert", text: warning });
-  // The second half of a double click would hit the next comment, which has moved up.
-  const button = (name, action, className = "") => h("button", { type: "button", className, text: name, onclick: ({ detail }) => detail > 1 || action() });
+// The second half of a double click would hit the next item, which has moved up.
+const button = (name, action, className = "") => h("button", { type: "button", className, text: name, onclick: ({ detail }) => detail > 1 || action() });
+const timeOf = (at) => h("time", { dateTime: at, text: new Date(at).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" }) });
+const linkTo = (author) => h("a", { href: "#author=" + id(author), title: "All comments of this user" }, h("bdi", { text: author }));
+const badge = (words, className = "") => (words ? h("span", { className: "badge " + className, text: words }) : null);
+const quote = (label, words) => [h("p", { className: "muted", text: label }), h("blockquote", { dir: "auto", text: words })];
+const isHidden = (comment) => comment.status === "filtered" && comment.locked;
+const setStatus = (comment, status) => node.put(`/v1/admin/comments/${id(comment.id)}/status`, { status, version: comment.version });
+
+/** Returns a function that runs one change at a time, and shows its failure in a note. */
+function saver(note) {
   let busy = false;
-  const decide = async (status) => {
+  return async (change) => {
     if (busy) return;
     busy = true;
-    try {
-      await node.put(`/v1/admin/comments/${id(comment.id)}/status`, { status, version: comment.version });
-      done(item, `${DONE[status]}: the comment of ${comment.author}.`);
-    } catch (problem) {
-      if (problem.status === 404) deleted();
-      else if (problem.status === 409) await refresh().catch((failure) => text(note, "Not saved: " + failure.message));
-      else text(note, "Not saved: " + problem.message);
-    }
+    text(note, "");
+    await change().catch((problem) => text(note, "Not saved: " + problem.message));
     busy = false;
   };
-  const deleted = () => done(item, `The comment of ${comment.author} was deleted in the meantime.`);
-  // The focus goes to the new text and not to a button, so that a repeated key press cannot approve it unread.
-  const refresh = async () => {
-    const current = await node.get(`/v1/admin/comments/${id(comment.id)}`);
-    if (current.status === "deleted") return deleted();
-    const fresh = itemOf(current, "Not saved: the comment was edited. Read the new text, and decide again.");
-    item.replaceWith(fresh);
-    fresh.firstChild.focus();
+}
+
+function banItem(ban) {
+  const item = h("li", { "data-id": ban.user });
+  const note = h("p", { className: "bad", role: "alert" });
+  const save = saver(note);
+  const lift = async () => {
+    await node.del("/v1/admin/bans/" + id(ban.user));
+    remove(item, `Lifted the ban of ${ban.user}.`);
   };
-  // Deletion is permanent, so it needs a confirmation. The focus goes to the harmless button.
-  const ask = (asking) => {
-    choices.hidden = asking;
-    question.hidden = !asking;
-    (asking ? question : choices).lastChild.focus();
-  };
-  const choices = h("div", { className: "row" }, button("Approve", () => decide("visible"), "strong"), button("Filter", () => decide("filtered")), button("Delete", () => ask(true), "bad"));
-  const question = h("div", { className: "row", hidden: true }, button("Delete permanently", () => decide("deleted"), "bad"), button("Keep", () => ask(false)));
-  const when = h("time", { dateTime: comment.at, text: new Date(comment.at).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" }) });
-  const about = h("p", { className: "about" }, h("bdi", { text: comment.author }), h("span", { className: "muted" }, comment.parent ? " replied under " : " on ", h("bdi", { text: comment.post }), " \u00b7 ", when));
-  const badges = [
-    WHY[comment.status] ? h("span", { className: "badge", text: WHY[comment.status] }) : null,
-    comment.reports ? h("span", { className: "badge bad", text: plural(comment.reports, "report") }) : null,
-  ];
-  const reasons = comment.reasons?.length ? h("ul", { ariaLabel: "Reasons of the reports" }, ...comment.reasons.map((reason) => h("li", { dir: "auto", text: reason }))) : null;
-  const earlier = comment.reported_texts.flatMap((words) => [h("p", { className: "muted", text: "Text when it was reported:" }), h("blockquote", { dir: "auto", text: words })]);
-  const card = h("section", { tabIndex: -1, ariaLabel: "Comment of " + comment.author }, h("div", { className: "row" }, about, ...badges), h("blockquote", { dir: "auto", text: comment.text }), ...earlier, reasons, choices, question, note);
-  item.append(card);
+  const period = h("span", { className: "muted" }, " since ", timeOf(ban.at), " until ", ban.until ? timeOf(ban.until) : "lifted");
+  const row = h("div", { className: "row" }, h("p", { className: "about" }, linkTo(ban.user), period), button("Lift ban", () => save(lift)));
+  item.append(h("section", { tabIndex: -1, ariaLabel: "Ban of " + ban.user }, row, note));
   return item;
 }
 
-/** Focuses the next comment rather than its button, so that a repeated key press cannot decide on it unread. */
-function done(item, words) {
+function commentItem(comment, warning = "") {
+  const { author } = comment;
+  const item = h("li", { "data-id": comment.id, "data-author": author });
+  const note = h("p", { className: "bad", role: "alert", text: warning });
+  const save = saver(note);
+
+  const decide = async (status) => {
+    try {
+      await setStatus(comment, status);
+    } catch (problem) {
+      if (problem.status !== 404 && problem.status !== 409) throw problem;
+      return refresh(item, "Not saved: the comment was edited. Read the new text, and decide again.");
+    }
+    const result = `${DONE[status]}: the comment of ${author}.`;
+    if (view.isQueue || status === "deleted") return remove(item, result);
+    text(statusLine, result);
+    await refresh(item);
+  };
+  const refreshAuthor = async (result) => {
+    text(statusLine, result);
+    for (const other of [...list.children].filter(({ dataset }) => dataset.author === author)) await refresh(other);
+  };
+  const ban = async () => {
+    const days = BAN_DAYS[length.value];
+    await node.put("/v1/admin/bans/" + id(author), days ? { until: new Date(Date.now() + days * DAY_MS) } : {});
+    if (hidesAll.checked) await hideAll(author, note);
+    await refreshAuthor(`Banned ${author}.`);
+  };
+  const lift = async () => {
+    await node.del("/v1/admin/bans/" + id(author));
+    await refreshAuthor(`Lifted the ban of ${author}.`);
+  };
+
+  // Deletions and bans need a confirmation. The focus goes to the harmless button.
+  const ask = (row) => {
+    for (const each of [choices, deletion, banning]) each.hidden = each !== row;
+    (row === choices ? item.firstChild : row.lastChild).focus();
+  };
+  const isAppealed = comment.appeal_reason !== undefined;
+  const choices = h(
+    "div",
+    { className: "row" },
+    view.isQueue || comment.status !== "visible" ? button("Approve", () => save(() => decide("visible")), view.isQueue ? "strong" : "") : null,
+    view.isQueue || isAppealed || !isHidden(comment) ? button(isHidden(comment) ? "Keep hidden" : "Hide", () => save(() => decide("filtered"))) : null,
+    button("Delete", () => ask(deletion), "bad"),
+    comment.author_banned ? button("Lift ban", () => save(lift)) : button("Ban", () => ask(banning), "bad"),
+  );
+  const deletion = h("div", { className: "row", hidden: true }, button("Delete permanently", () => save(() => decide("deleted")), "bad"), button("Keep", () => ask(choices)));
+  const length = h("select", { ariaLabel: "Length of the ban" }, ...Object.keys(BAN_DAYS).map((name) => h("option", { text: name, selected: name === "7 days" })));
+  const hidesAll = h("input", { type: "checkbox" });
+  const banning = h("div", { className: "row", hidden: true }, length, h("label", {}, hidesAll, "Hide all their comments"), button("Ban user", () => save(ban), "bad"), button("Cancel", () => ask(choices)));
+
+  const about = h("p", { className: "about" }, linkTo(author), h("span", { className: "muted" }, comment.parent ? " replied under " : " on ", h("bdi", { text: comment.post }), " \u00b7 ", timeOf(comment.edited_at ?? comment.at), comment.edited_at ? " (edited)" : ""));
+  const badges = [badge(isHidden(comment) ? "hidden" : STATUS[comment.status]), badge(isAppealed && "appealed"), badge(comment.reports && plural(comment.reports, "report"), "bad"), badge(comment.author_banned && "author banned", "bad")];
+  const reasons = comment.reasons.length ? h("ul", { ariaLabel: "Reasons of the reports" }, ...comment.reasons.map((reason) => h("li", { dir: "auto", text: reason }))) : null;
+  const earlier = comment.reported_texts.flatMap((words) => quote("Text when it was reported:", words));
+  const appeal = comment.appeal_reason ? quote("The author's appeal:", comment.appeal_reason) : [];
+  item.append(h("section", { tabIndex: -1, ariaLabel: "Comment of " + author }, h("div", { className: "row" }, about, ...badges), h("blockquote", { dir: "auto", text: comment.text }), ...earlier, reasons, ...appeal, choices, deletion, banning, note));
+  return item;
+}
+
+/** Hides a user's comments one by one, and shows the progress in a note. It can be repeated after a failure. */
+async function hideAll(author, note) {
+  let hidden = 0;
+  let cursor = "";
+  try {
+    do {
+      const page = await node.get(`${commentsOf(author)}limit=${PAGE}&cursor=${id(cursor)}`);
+      for (const comment of page.comments.filter((each) => !isHidden(each) || each.appeal_reason !== undefined)) {
+        await setStatus(comment, "filtered");
+        text(note, `Hidden so far: ${plural(++hidden, "comment")}`);
+        if (view.isQueue) list.querySelectorAll(`[data-id="${comment.id}"]`).forEach((item) => remove(item, ""));
+      }
+      cursor = page.next_cursor;
+    } while (cursor);
+  } catch (problem) {
+    text(errorLine, `${author} is banned, but only ${plural(hidden, "comment")} could be hidden: ${problem.message}. Repeat the ban to hide the rest.`);
+    throw problem;
+  }
+}
+
+/** Shows a comment's current state. The focus goes to its text, so that a repeated key press cannot decide on it unread. */
+async function refresh(item, warning) {
+  const current = await node.get(`/v1/admin/comments/${id(item.dataset.id)}`).catch((problem) => (problem.status === 404 ? { status: "deleted" } : Promise.reject(problem)));
+  if (current.status === "deleted") return remove(item, `The comment of ${item.dataset.author} was deleted in the meantime.`);
+  const hadFocus = item.contains(document.activeElement);
+  const fresh = commentItem(current, warning);
+  item.replaceWith(fresh);
+  if (hadFocus || warning) fresh.firstChild.focus();
+}
+
+/** Focuses the next item rather than its button, for the same reason. */
+function remove(item, words) {
   const next = item.nextElementSibling ?? item.previousElementSibling;
   if (item.contains(document.activeElement)) (next?.firstChild ?? heading).focus();
   item.remove();

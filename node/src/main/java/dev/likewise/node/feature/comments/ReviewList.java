@@ -1,0 +1,81 @@
+package dev.likewise.node.feature.comments;
+
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.DerivedEntry;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.replication.store.ElementRow;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * A list of the comments under all posts, for moderators. The store {@linkplain DerivedEntry derives} its entries from
+ * the comments and their reported texts, so nothing writes to a list. Thread-safe; blocks on disk reads.
+ *
+ * @param index the relation of the entries
+ * @param element the element of the entries
+ */
+public record ReviewList(RegisterReader reader, Relation index, String element) {
+    /** The place of a comment in a list. */
+    public record Position(HybridTimestamp time, String id) {}
+
+    /** Returns the comments that are waiting for a moderator, oldest first. */
+    public static ReviewList queue(RegisterReader reader) {
+        return new ReviewList(reader, Relation.QUEUE, Relation.FLAG);
+    }
+
+    /** Returns all comments, beginning with the one that was most recently written or edited. */
+    public static ReviewList recent(RegisterReader reader) {
+        return new ReviewList(reader, Relation.RECENT, Relation.FLAG);
+    }
+
+    /** Returns a user's comments, newest first. */
+    static ReviewList writtenBy(RegisterReader reader, String user) {
+        return new ReviewList(reader, Relation.WROTE, user);
+    }
+
+    /**
+     * Visits the next comments. It skips those that are deleted or have not replicated here yet, and scans at most
+     * {@link Discussion#SCANNED_ROWS_MAX} entries.
+     *
+     * @param after the result of the previous call, or empty to begin
+     * @param visitor returns false if it wants no more comments
+     * @return the last comment that was scanned; empty at the end of the list
+     */
+    public Optional<Position> scan(Optional<Position> after, BiPredicate<Discussion, CommentRow> visitor) {
+        Optional<ElementRow> start =
+                after.map(last -> ElementRow.of(new RegisterKey(new Subject(index, last.id), element), last.time));
+        List<ElementRow> entries = reader.rowsOf(element, index, start, Discussion.SCANNED_ROWS_MAX);
+        // A comment has an entry for each of its texts, and those of the previous call's last comment are read again.
+        List<Position> positions = entries.stream()
+                .map(entry -> new Position(entry.time(), entry.subject().id()))
+                .filter(position -> !after.equals(Optional.of(position)))
+                .distinct()
+                .toList();
+        boolean wanted = true;
+        int scanned = 0;
+        while (wanted && scanned < positions.size()) {
+            String id = positions.get(scanned++).id;
+            Optional<Discussion> discussion = Discussion.containing(reader, id);
+            Optional<CommentRow> row =
+                    discussion.flatMap(found -> found.find(id)).filter(this::isListed);
+            wanted = row.isEmpty() || visitor.test(discussion.get(), row.get());
+        }
+        boolean more = scanned < positions.size() || entries.size() == Discussion.SCANNED_ROWS_MAX;
+        return more && scanned > 0 ? Optional.of(positions.get(scanned - 1)) : Optional.empty();
+    }
+
+    /** A reported text outlasts the reports of erased users, and a deletion in another region. */
+    private boolean isListed(CommentRow row) {
+        return row.status() != CommentStatus.DELETED
+                && (index != Relation.QUEUE
+                        || row.comment().awaitsVerdict()
+                        || !reader.elementsAfter(Subject.reports(row.id()), "", 1)
+                                .isEmpty());
+    }
+}

@@ -1,0 +1,212 @@
+package dev.likewise.node.feature.comments;
+
+import static dev.likewise.node.feature.comments.Site.comments;
+import static dev.likewise.node.feature.comments.Site.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.feature.comments.Site.Response;
+import dev.likewise.node.feature.comments.Site.UserClient;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests how moderators find and stop a spammer: recent comments, duplicates, bans and appeals. */
+class SpamTest extends SingleNodeFixture {
+    private static final String BANS = "/v1/moderation/bans";
+    private static final String QUEUE = "/v1/moderation/queue?";
+    private static final String RECENT = "/v1/moderation/comments?";
+
+    private final UserClient moderator = site.as(node, "mod", "moderate");
+    private final String name = "spammer-" + Site.newId();
+    private final UserClient spammer = site.as(node, name);
+
+    /** Reads all pages of a list, two entries at a time. */
+    private List<JsonNode> all(String target) {
+        List<JsonNode> entries = new ArrayList<>();
+        String cursor = "";
+        while (cursor != null) {
+            JsonNode page = moderator.get(target + "limit=2&cursor=" + cursor);
+            page.path(page.has("bans") ? "bans" : "comments").forEach(entries::add);
+            cursor = page.get("next_cursor").textValue();
+        }
+        return entries;
+    }
+
+    private List<String> all(String target, String field) {
+        return all(target).stream().map(entry -> entry.get(field).asText()).toList();
+    }
+
+    private Response appeal(UserClient user, String id) {
+        return user.call("POST", comments(post) + "/" + id + "/appeal", Map.of("reason", "It was a joke"));
+    }
+
+    private String appealState(UserClient user, String id) {
+        return user.get(comments(post) + "/" + id).path("appeal").asText();
+    }
+
+    @Test
+    void recentListHasEveryUndeletedCommentByWhenItsTextWasWritten() {
+        String edited = spammer.comment(post, "harmless");
+        String hidden = alice.comment(site.post(node, "another"), "hidden");
+        String reply = bob.reply(post, edited, "reply");
+        alice.delete(post, alice.comment(post, "deleted")).is(204);
+        String backdated =
+                spammer.add(post, Map.of("text", "backdated", "id", Site.idAt(System.currentTimeMillis() - 3_600_000)));
+        spammer.edit(post, edited, "spam").is(200);
+        moderator
+                .moderate(
+                        moderator
+                                .get("/v1/moderation/comments/" + hidden)
+                                .get("post")
+                                .asText(),
+                        hidden,
+                        "filtered")
+                .is(200);
+
+        assertThat(all(RECENT, "id"))
+                .startsWith(edited, backdated, reply, hidden)
+                .doesNotHaveDuplicates();
+        bob.call("POST", comments(post) + "/" + edited + "/reports").is(204);
+        assertThat(all(RECENT + "author=" + name + "&", "id")).containsExactly(edited, backdated);
+        bob.call("GET", RECENT).isProblem(403, "insufficient-scope");
+    }
+
+    @Test
+    void copiesUnderManyPostsAreHeldEvenIfAnEditMakesThem() {
+        List<String> statuses = IntStream.range(0, 6)
+                .mapToObj(i -> spammer.tryComment(post + i, "Buy cheap watches at watches.example/" + i)
+                        .is(201)
+                        .get("status")
+                        .asText())
+                .toList();
+        String id = bob.comment(post, "harmless");
+        bob.edit(post, id, "BUY cheap watches at watches.example!").is(200);
+
+        assertThat(statuses).containsExactly("visible", "visible", "visible", "visible", "pending", "pending");
+        assertThat(reader.texts(post)).isEmpty();
+        assertThat(all(QUEUE, "post")).contains(post + 4, post + 5, post).doesNotContain(post + 3);
+    }
+
+    @Test
+    void authorMayWriteTheSameTextUnderAllOwnPosts() {
+        for (int i = 0; i < 6; i++) {
+            String own = site.post(node, owner);
+            author.comment(own, "Thank you all! The prints are available at my-shop.example");
+            assertThat(reader.count(own)).isOne();
+        }
+    }
+
+    @Test
+    void bannedUserCanOnlyRemoveUntilTheBanIsLifted() {
+        String own = spammer.comment(post, "own");
+        String hidden = spammer.comment(post, "hidden");
+        String other = alice.comment(post, "other");
+        String like = comments(post) + "/" + other + "/like";
+        spammer.call("PUT", like).is(201);
+        moderator.moderate(post, hidden, "filtered").is(200);
+
+        author.call("PUT", BANS + "/" + name).isProblem(403, "insufficient-scope");
+        assertThat(moderator.call("PUT", BANS + "/" + name).is(200).has("until"))
+                .isFalse();
+
+        spammer.tryComment("any-post", "text").isProblem(403, "banned");
+        spammer.call("POST", comments(post), Map.of("text", "text", "parent", other))
+                .isProblem(403, "banned");
+        spammer.edit(post, own, "edited").isProblem(403, "banned");
+        spammer.call("POST", comments(post) + "/" + other + "/reports").isProblem(403, "banned");
+        appeal(spammer, hidden).isProblem(403, "banned");
+        spammer.call("DELETE", like).is(200);
+        spammer.call("PUT", like).isProblem(403, "banned");
+        assertThat(moderator
+                        .get("/v1/moderation/comments/" + own)
+                        .path("author_banned")
+                        .asBoolean())
+                .isTrue();
+        spammer.delete(post, own).is(204);
+        spammer.call("DELETE", BANS + "/" + name).isProblem(403, "insufficient-scope");
+        alice.comment(post, "not banned");
+        assertThat(all(BANS + "?", "user")).contains(name);
+
+        moderator.call("DELETE", BANS + "/" + name).is(204);
+        spammer.comment(post, "back");
+        assertThat(all(BANS + "?", "user")).doesNotContain(name);
+    }
+
+    @Test
+    void banEndsByItself() {
+        Map<String, String> distant = Map.of("until", "2100-01-02T03:04:05Z");
+        moderator.call("PUT", BANS + "/" + name, distant).is(200);
+        assertThat(spammer.tryComment(post, "text").is(403).get("detail").asText())
+                .isEqualTo("You are banned from comments until 2100-01-02 03:04 UTC.");
+
+        eventually(() -> moderator
+                .call(
+                        "PUT",
+                        BANS + "/" + name,
+                        Map.of(
+                                "until",
+                                Instant.now().plus(300, ChronoUnit.MILLIS).toString()))
+                .is(200));
+
+        eventually(() -> spammer.tryComment(post, "text").is(201));
+        assertThat(all(BANS + "?", "user")).doesNotContain(name);
+    }
+
+    @Test
+    void listOfBansHasEachOnceNewestFirst() {
+        IntStream.range(0, 5)
+                .forEach(i -> moderator.call("PUT", BANS + "/" + name + i).is(200));
+
+        assertThat(all(BANS + "?", "user"))
+                .startsWith(name + 4, name + 3, name + 2, name + 1, name + 0)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void authorCanAppealAVerdictOnce() {
+        String id = spammer.comment(post, "rude");
+        appeal(spammer, id).isProblem(409, "conflict");
+        appeal(bob, id).isProblem(403, "not-allowed");
+        spammer.call("POST", comments(post) + "/" + id + "/reports").isProblem(403, "not-allowed");
+        moderator.moderate(post, id, "filtered").is(200);
+        appeal(bob, id).isProblem(404, "not-found");
+        assertThat(appealState(spammer, id)).isEqualTo("available");
+
+        assertThat(appeal(spammer, id).is(200).get("appeal").asText()).isEqualTo("pending");
+        appeal(spammer, id).isProblem(409, "conflict");
+        assertThat(reader.texts(post)).isEmpty();
+        assertThat(all(QUEUE))
+                .filteredOn(comment -> comment.get("id").asText().equals(id))
+                .singleElement()
+                .satisfies(comment -> {
+                    assertThat(comment.get("appeal_reason").asText()).isEqualTo("It was a joke");
+                    assertThat(comment.get("reports").asInt()).isZero();
+                    assertThat(comment.get("reasons")).isEmpty();
+                });
+
+        moderator.moderate(post, id, "filtered").is(200);
+        assertThat(appealState(spammer, id)).isEqualTo("rejected");
+        appeal(spammer, id).isProblem(409, "conflict");
+        assertThat(all(QUEUE, "id")).doesNotContain(id);
+    }
+
+    @Test
+    void editAfterASuccessfulAppealGivesNoSecondOne() {
+        String id = spammer.comment(post, "harmless");
+        moderator.moderate(post, id, "filtered").is(200);
+        appeal(spammer, id).is(200);
+        moderator.moderate(post, id, "visible").is(200);
+        assertThat(reader.texts(post)).containsExactly("harmless");
+        assertThat(appealState(spammer, id)).isEmpty();
+
+        spammer.edit(post, id, "spam").is(200);
+        moderator.moderate(post, id, "filtered").is(200);
+
+        appeal(spammer, id).isProblem(409, "conflict");
+    }
+}

@@ -213,9 +213,18 @@ paths:
         The setting `likers-visibility` determines who may see the list: everyone, users with an
         account, or tokens with the scope `likers:read`. Visitors are never listed and do not count as users with an
         account. If the count is hidden from the caller, only three early likers or none are returned, regardless of
-        `limit`.
+        `limit`, and `reaction` selects among these.
       parameters:
         - $ref: "#/components/parameters/post"
+        - name: reaction
+          in: query
+          description: >-
+            Lists only the users with this reaction, which is a name from `GET /v1/reactions`. One request examines up
+            to 5,000 likers, so a page of a rare reaction can be empty although more follow. A cursor is valid only
+            with the same reaction.
+          schema:
+            type: string
+          example: "❤️"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
         - $ref: "#/components/parameters/limit"
@@ -4892,6 +4901,15 @@ components:
           $ref: "#/components/schemas/AsOf"
         behind:
           $ref: "#/components/schemas/Behind"
+    RelationUser:
+      type: object
+      required: [user, at]
+      properties:
+        user:
+          type: string
+        at:
+          type: string
+          format: date-time
     RelationUsersPage:
       type: object
       required: [users, next_cursor]
@@ -4899,7 +4917,7 @@ components:
         users:
           type: array
           items:
-            $ref: "#/components/schemas/Liker"
+            $ref: "#/components/schemas/RelationUser"
         next_cursor:
           $ref: "#/components/schemas/NextCursor"
         hidden:
@@ -5903,9 +5921,11 @@ components:
           detail: the user does not like the post
     Liker:
       type: object
-      required: [user, at]
+      required: [user, reaction, at]
       properties:
         user:
+          type: string
+        reaction:
           type: string
         at:
           type: string

@@ -11,9 +11,7 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.client.Listing;
 import dev.likewise.client.NodeClient;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +71,9 @@ public abstract class ListCommand extends ClientCommand {
         @Parameters(paramLabel = "POST", description = "The post.")
         String post;
 
+        @Option(names = "--reaction", paramLabel = "NAME", description = "List only the users with this reaction.")
+        String reaction;
+
         public Likers() {
             super("likers", "user");
         }
@@ -84,7 +85,7 @@ public abstract class ListCommand extends ClientCommand {
 
         @Override
         Listing<Listing.Entry> listing(NodeClient node) {
-            return node.likers(post);
+            return reaction == null ? node.likers(post) : node.likers(post, reaction);
         }
     }
 
@@ -144,8 +145,9 @@ public abstract class ListCommand extends ClientCommand {
         } else if (output.isQuiet()) {
             page.items().forEach(entry -> output.line(entry.id()));
         } else {
-            Table table = new Table(name.toUpperCase(Locale.ROOT), "AT");
-            page.items().forEach(entry -> table.row(entry.id(), Text.time(entry.at())));
+            String heading = name.toUpperCase(Locale.ROOT);
+            Table table = this instanceof Likers ? new Table(heading, "AT", "REACTION") : new Table(heading, "AT");
+            page.items().forEach(entry -> table.row(fields(entry).values().toArray()));
             output.table(table);
             if (!all) {
                 page.next().ifPresent(more -> output.note("more results: use --cursor " + more + ", or --all"));
@@ -153,11 +155,17 @@ public abstract class ListCommand extends ClientCommand {
         }
     }
 
+    private Map<String, String> fields(Listing.Entry entry) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put(name, entry.id());
+        fields.put("at", Text.time(entry.at()));
+        entry.reaction().ifPresent(reaction -> fields.put("reaction", reaction));
+        return fields;
+    }
+
     private Map<String, Object> json(Listing.Page<Listing.Entry> page) {
-        List<Map<String, Object>> entries = new ArrayList<>();
-        page.items().forEach(entry -> entries.add(Map.of(name, entry.id(), "at", Text.time(entry.at()))));
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put(list, entries);
+        json.put(list, page.items().stream().map(this::fields).toList());
         json.put("next_cursor", page.next().orElse(null));
         return json;
     }

@@ -233,15 +233,18 @@ class ReadCommandsTest {
 
     @Test
     void likersPrintsAPageAndTheNextCursor() {
-        us.respondOnceWith(page("likers", "{\"user\":\"u1\",\"at\":\"2026-01-31T09:29:58.004Z\"}", "\"AX\""));
+        us.respondOnceWith(
+                page("likers", "{\"user\":\"u1\",\"reaction\":\"wow\",\"at\":\"2026-01-31T09:29:58.004Z\"}", "\"AX\""));
 
-        CommandRun run = CommandRun.of("likers", "p/1", "--user", "me", "--limit", "1", "--url", us.url());
+        CommandRun run =
+                CommandRun.of("likers", "p/1", "--user", "me", "--reaction", "wow", "--limit", "1", "--url", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines()).containsExactly("USER  AT", "u1    2026-01-31T09:29:58.004Z");
+        assertThat(run.lines())
+                .containsExactly("USER  AT                        REACTION", "u1    2026-01-31T09:29:58.004Z  wow");
         assertThat(run.err()).contains("more results: use --cursor AX, or --all");
         assertThat(us.requests().get(0).path()).isEqualTo("/v1/posts/p%2F1/likers");
-        assertThat(us.requests().get(0).query()).isEqualTo("limit=1");
+        assertThat(us.requests().get(0).query()).isEqualTo("reaction=wow&limit=1");
     }
 
     @Test

@@ -32,14 +32,20 @@ public final class Listing<T> {
      * @param id the name of the id in each of its objects
      */
     static Listing<Entry> ofEntries(Sender sender, Supplier<Request> request, String list, String id) {
-        Function<JsonNode, Entry> entry =
-                item -> new Entry(item.required(id).asText(), Json.read(item.required("at"), Instant.class));
+        Function<JsonNode, Entry> entry = item -> new Entry(
+                item.required(id).asText(),
+                Optional.ofNullable(item.path("reaction").textValue()),
+                Json.read(item.required("at"), Instant.class));
         return new Listing<>(sender, request, json -> Json.map(json.required(list), entry));
     }
 
-    static Listing<Entry> likers(Sender sender, String user, String post) {
-        return ofEntries(
-                sender, () -> Request.read("GET", "/v1/posts/{}/likers", post).as(user), "likers", "user");
+    static Listing<Entry> likers(Sender sender, String user, String post, Optional<String> reaction) {
+        Supplier<Request> request = () -> {
+            Request page = Request.read("GET", "/v1/posts/{}/likers", post).as(user);
+            reaction.ifPresent(name -> page.query("reaction", name));
+            return page;
+        };
+        return ofEntries(sender, request, "likers", "user");
     }
 
     static Listing<Entry> likes(Sender sender, String user) {
@@ -89,7 +95,8 @@ public final class Listing<T> {
     /**
      * A user, a post or another target in a list.
      *
+     * @param reaction present only in a list of likers
      * @param at when the like or the relation began
      */
-    public record Entry(String id, Instant at) {}
+    public record Entry(String id, Optional<String> reaction, Instant at) {}
 }

@@ -101,7 +101,12 @@ public final class NodeClient implements AutoCloseable {
 
     /** Lists the users who like a post, by id. */
     public Listing<Listing.Entry> likers(String post) {
-        return Listing.likers(port, user, post);
+        return Listing.likers(port, user, post, Optional.empty());
+    }
+
+    /** Lists the users who have given a post one reaction, by id. Pages of a rare reaction are often empty. */
+    public Listing<Listing.Entry> likers(String post, String reaction) {
+        return Listing.likers(port, user, post, Optional.of(reaction));
     }
 
     /** Lists the posts that the user likes, newest first. */

@@ -95,7 +95,12 @@ public final class UserClient {
 
     /** Lists the users who like a post, by id. By default, this requires a user. */
     public Listing<Listing.Entry> likers(String post) {
-        return Listing.likers(transport, user, post);
+        return Listing.likers(transport, user, post, Optional.empty());
+    }
+
+    /** Lists the users who have given a post one reaction, by id. Pages of a rare reaction are often empty. */
+    public Listing<Listing.Entry> likers(String post, String reaction) {
+        return Listing.likers(transport, user, post, Optional.of(reaction));
     }
 
     /** Lists the posts that the user likes, newest first. */

@@ -207,6 +207,12 @@ class ApiTest {
         assertThat(post.count()).hasValue(2);
         assertThat(post.reactions()).isEqualTo(Map.of("😂", 1L, "😮", 1L));
         assertThat(post.ownReactions()).containsExactly("😮");
+        assertThat(likes.as("reader").likers("feed").stream())
+                .map(liker -> liker.id() + liker.reaction().orElseThrow())
+                .containsExactly("fan😂", "reader😮");
+        assertThat(likes.as("reader").likers("feed", "😂").stream())
+                .map(Listing.Entry::id)
+                .containsExactly("fan");
         assertThat(post.commentCount()).hasValue(1);
         assertThat(post.comments()).map(Comment::text).containsExactly(Optional.of("Nice"));
         assertThat(post.relations().get("shares").count()).hasValue(1);

@@ -1,5 +1,6 @@
 package dev.likewise.node.service;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -34,6 +36,9 @@ public final class Pages {
 
     private static final int REFILL_ROWS = 250;
 
+    /** Reactions have no index, so a page of one reaction ends early once it has examined this many visible likers. */
+    private static final int EXAMINED_MAX = 5_000;
+
     /** A user's subjects have no counter, so they are counted by a scan, which this bounds. */
     private static final int COUNTED_MAX = 10_000;
 
@@ -43,10 +48,18 @@ public final class Pages {
     /** @param nextCursor empty on the last page */
     public record Page<T>(List<T> entries, Optional<String> nextCursor) {}
 
-    /** A user in the list of a subject, and the time of their write. */
-    public record UserEntry(String user, Instant at) {
-        public static UserEntry of(PresentElement present) {
-            return new UserEntry(present.element(), instant(present.register().since()));
+    /**
+     * A user in the list of a subject, and the time of their write.
+     *
+     * @param reaction present only for a like
+     */
+    public record UserEntry(
+            String user,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> reaction,
+            Instant at) {
+        /** Returns whether the user has this reaction, or true if none is given. */
+        public boolean matches(Optional<String> filter) {
+            return filter.isEmpty() || filter.equals(reaction);
         }
     }
 
@@ -56,7 +69,11 @@ public final class Pages {
     }
 
     /** @param last the row after which the next page starts; empty on the last page */
-    private record Scan<R>(List<R> rows, Optional<R> last) {}
+    private record Scan<R>(List<R> rows, Optional<R> last) {
+        Scan<R> truncate(int limit) {
+            return rows.size() > limit ? new Scan<>(rows.subList(0, limit), Optional.of(rows.get(limit - 1))) : this;
+        }
+    }
 
     /**
      * Reads until it has a page of visible rows, so that neither the length of the page nor its cursor depends on the others.
@@ -76,31 +93,65 @@ public final class Pages {
             scanned += rows.size();
             last = rows.size() < size ? Optional.empty() : Optional.of(rows.get(size - 1));
         } while (last.isPresent() && found.size() <= limit && scanned - found.size() < SKIPPED_MAX);
-        return found.size() > limit
-                ? new Scan<>(found.subList(0, limit), Optional.of(found.get(limit - 1)))
-                : new Scan<>(found, last);
+        return new Scan<>(found, last).truncate(limit);
+    }
+
+    /**
+     * Reads pages of visible rows until it has a page of those that match. Filtering within {@link #scan} would be
+     * cheaper, but a page that ends early would then reveal hidden rows in its cursor.
+     *
+     * @param pageAfter reads a page of some size, from the start or after a row
+     */
+    private static <R> Scan<R> filter(
+            int limit, BiFunction<Optional<R>, Integer, Scan<R>> pageAfter, Predicate<R> matches) {
+        List<R> found = new ArrayList<>();
+        Optional<R> last = Optional.empty();
+        int examined = 0;
+        do {
+            int size = Math.min(examined == 0 ? REFILL_ROWS : Cursor.LIMIT_MAX, EXAMINED_MAX - examined);
+            Scan<R> page = pageAfter.apply(last, size);
+            page.rows().stream().filter(matches).forEach(found::add);
+            examined += size;
+            last = page.last();
+        } while (last.isPresent() && found.size() <= limit && examined < EXAMINED_MAX);
+        return new Scan<>(found, last).truncate(limit);
     }
 
     /**
      * Pages through the users of a subject, ordered by id and excluding visitors and {@linkplain Blocks blocked} users.
+     *
+     * @param reaction lists only the likers with this reaction, spelled as in {@link Reactions#names}
      */
-    public Function<RegisterReader, Page<UserEntry>> usersOf(Request request, Subject subject) {
+    public Function<RegisterReader, Page<UserEntry>> usersOf(
+            Request request, Subject subject, Optional<String> reaction) {
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
-        String list = "users in " + subject;
+        String list = reaction.map(name -> "reaction " + name).orElse("users") + " in " + subject;
         String after = cursors.of(request, list, Cursor::id).orElse("");
         shared.visibility().require(request, subject.relation(), Visibility.View.LIST);
         return from -> {
             Blocks blocks =
                     shared.visibility().blocksIn(from, subject, request.caller().user());
-            Scan<PresentElement> page = scan(
-                    limit,
+            BiFunction<Optional<PresentElement>, Integer, Scan<PresentElement>> pageAfter = (start, rowsMax) -> scan(
+                    rowsMax,
                     (last, size) -> from.likersExcludingVisitors(
-                            subject, last.map(PresentElement::element).orElse(after), size),
+                            subject,
+                            last.or(() -> start).map(PresentElement::element).orElse(after),
+                            size),
                     rows -> withoutBlocked(subject, rows, blocks));
+            Scan<PresentElement> page = reaction.isEmpty()
+                    ? pageAfter.apply(Optional.empty(), limit)
+                    : filter(limit, pageAfter, row -> entry(subject, row).matches(reaction));
             return new Page<>(
-                    page.rows().stream().map(UserEntry::of).toList(),
+                    page.rows().stream().map(row -> entry(subject, row)).toList(),
                     page.last().map(row -> cursors.encode(list, Ids.utf8(row.element()))));
         };
+    }
+
+    private UserEntry entry(Subject subject, PresentElement row) {
+        Optional<String> reaction = subject.relation().isLike()
+                ? Optional.of(shared.reactions().name(row.register().kind()))
+                : Optional.empty();
+        return new UserEntry(row.element(), reaction, instant(row.register().since()));
     }
 
     private List<PresentElement> withoutBlocked(Subject subject, List<PresentElement> rows, Blocks blocks) {

@@ -19,10 +19,12 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -328,6 +330,10 @@ class NoninterferenceTest {
                 case "posts", "targets" -> List.of("@open,@hidden,@OWNER");
                 case "user", "actor", "other", "follows" -> List.of("@eve");
                 case "relation" -> RELATIONS;
+                case "reaction" ->
+                    Stream.of("👍", "😡")
+                            .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8))
+                            .toList();
                 case "id" -> comments;
                 case "with" -> List.of("comments,reactions", "relations,sample,viewers");
                 case "limit" -> List.of("1", "2");

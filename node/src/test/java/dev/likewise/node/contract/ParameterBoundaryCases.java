@@ -19,6 +19,7 @@ final class ParameterBoundaryCases {
     private static final String SESSION = "Likewise-Session";
     /** Invalid values that cannot be derived from the bounds of a schema. */
     private static final Map<String, String> INVALID = Map.ofEntries(
+            Map.entry("query reaction", "unknown"),
             Map.entry("path post", "%00"),
             Map.entry("path user", "%01"),
             Map.entry("path id", "x"),

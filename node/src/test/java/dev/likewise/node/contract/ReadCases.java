@@ -298,6 +298,7 @@ final class ReadCases {
         return List.of(
                 likers.with("X-User-Id", "u1"),
                 likers.named("the first likers").to("/v1/posts/p1/likers?user=u1"),
+                likers.named("the likers with one reaction").to("/v1/posts/p1/likers?user=u1&reaction=%F0%9F%91%8D"),
                 likers.named("hidden likers").after(NodeFixtures::hidden).to("/v1/posts/p1/likers?user=u1"),
                 likers.named("likers without a user").to("/v1/posts/p1/likers").rejectedFor("user"),
                 forUser(likes),

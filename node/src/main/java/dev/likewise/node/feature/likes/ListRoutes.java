@@ -11,6 +11,7 @@ import dev.likewise.node.service.LikerSample;
 import dev.likewise.node.service.Pages;
 import dev.likewise.node.service.Pages.Page;
 import dev.likewise.node.service.Pages.UserEntry;
+import dev.likewise.node.service.Reactions;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
@@ -26,6 +27,7 @@ final class ListRoutes {
     private final Services services;
     private final RegisterReader reader;
     private final Pages pages;
+    private final Reactions reactions;
     private final LikerSample sample;
 
     private record LikersPage(List<UserEntry> likers, Optional<String> nextCursor) {}
@@ -38,17 +40,25 @@ final class ListRoutes {
         this.services = shared.services();
         this.reader = shared.reader();
         this.pages = new Pages(shared);
+        this.reactions = shared.reactions();
         this.sample = sample;
     }
 
     /** {@code GET /v1/posts/{post}/likers}: the likers of a post, ordered by user id and excluding visitors. */
     void likers(Request request, Responder responder) {
         Subject post = Subject.post(request.pathId("post"));
-        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, post);
+        Optional<String> reaction = Optional.ofNullable(request.query().text(Reactions.FIELD))
+                .map(name -> reactions.name(reactions.kind(name)));
+        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, post, reaction);
         reader.respondCold(responder, from -> {
+            // A filtered sample is not refilled, because each reaction would reveal further likers of a hidden count.
             Page<UserEntry> page =
                     Visibility.isHidden(from, post, request.caller().user())
-                            ? new Page<>(sample.ofHiddenCount(from, request, post.id()), Optional.empty())
+                            ? new Page<>(
+                                    sample.ofHiddenCount(from, request, post.id()).stream()
+                                            .filter(liker -> liker.matches(reaction))
+                                            .toList(),
+                                    Optional.empty())
                             : read.apply(from);
             return Responses.ok(Responses.PRIVATE, new LikersPage(page.entries(), page.nextCursor()));
         });

@@ -46,7 +46,7 @@ final class RelationLists {
      */
     void users(Relation relation, Request request, Responder responder) {
         Subject subject = new Subject(relation, request.pathId(RelationsFeature.TARGET));
-        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, subject);
+        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, subject, Optional.empty());
         reader.respondCold(responder, from -> {
             Page<UserEntry> page = read.apply(from);
             return Responses.ok(

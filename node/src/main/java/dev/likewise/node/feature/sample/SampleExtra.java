@@ -125,8 +125,10 @@ public final class SampleExtra implements LikerSample {
                 .samples(reader, List.of(post), new boolean[] {true}, request.chargedTo())
                 .get(0)
                 .stream()
-                .map(liker ->
-                        new UserEntry(liker.user(), Instant.ofEpochMilli(new HybridTimestamp(liker.since()).millis())))
+                .map(liker -> new UserEntry(
+                        liker.user(),
+                        Optional.of(shared.reactions().name(liker.kind())),
+                        Instant.ofEpochMilli(new HybridTimestamp(liker.since()).millis())))
                 .toList();
     }
 

@@ -13,6 +13,7 @@ export class TapSender {
   #transport;
   #reader;
   #onAccepted;
+  #debounceMs;
   #closed = false;
 
   /** `onAccepted` is called with the post whenever a node has accepted a tap. */
@@ -23,6 +24,8 @@ export class TapSender {
     this.#transport = transport;
     this.#reader = reader;
     this.#onAccepted = onAccepted;
+    // Jitter spreads the taps of a crowd. It is drawn once, so that one user's taps on different posts stay in order.
+    this.#debounceMs = options.debounceMs * (1 + 0.4 * options.random());
   }
 
   /** Shows a tap immediately and schedules its delivery. Resolves to the post's state once no tap is pending. */
@@ -38,7 +41,7 @@ export class TapSender {
       post.error = null;
       this.#persist(post);
       // A new visitor needs two requests, but a closing page can send only one, so its tap is not debounced.
-      this.#schedule(post, this.#transport.isNewVisitor ? 0 : this.#options.debounceMs);
+      this.#schedule(post, this.#transport.isNewVisitor ? 0 : this.#debounceMs);
     }
     post.emit();
     return done;

@@ -200,12 +200,15 @@ export const US = 'http://us.test';
 export const EU = 'http://eu.test';
 export const AP = 'http://ap.test';
 
-/** Creates a client with its own fakes. By default it has one region, no sockets, and 0.5 as every random number. */
+/**
+ * Creates a client with its own fakes. By default it has one region, no sockets, and 0.5 as every random number, with
+ * which a tap waits for 300 ms.
+ */
 export function world(options = {}) {
   const clock = new Clock();
   const net = new Net(clock);
   const { now, date, setTimeout, clearTimeout } = clock;
-  const given = { url: US, user: 'u1', regions: false, sockets: false, BroadcastChannel: null, locks: null, storage: storage(), random: () => 0.5, fetch: net.fetch, now, date, setTimeout, clearTimeout, ...options };
+  const given = { url: US, user: 'u1', regions: false, sockets: false, BroadcastChannel: null, locks: null, storage: storage(), random: () => 0.5, debounceMs: 250, fetch: net.fetch, now, date, setTimeout, clearTimeout, ...options };
   const client = new Likewise(given);
   return { clock, net, client, again: (more) => new Likewise({ ...given, ...more }) };
 }

@@ -28,6 +28,20 @@ export const tests = {
     equal(client.state('p').count, 8, 'count');
   },
 
+  async jitterOnlyLengthensTheDebounceAndKeepsTheOrderOfPosts() {
+    for (const [first, wait] of [[0, 300], [1, 420]]) {
+      let draws = 0;
+      const { clock, net, client } = world({ debounceMs: undefined, random: () => (draws++ % 2 === 0 ? first : 1 - first) });
+      const start = clock.now();
+      for (const post of ['a', 'b', 'c']) {
+        client.like(post);
+        await clock.advance(1);
+      }
+      await clock.advance(1_000);
+      equal(net.taps.map(({ search, at }) => [search, at - start]), [['?post=a', wait], ['?post=b', wait + 1], ['?post=c', wait + 2]]);
+    }
+  },
+
   async likeThenUnlikeSendsNothing() {
     const { clock, net, client } = await reading();
     client.toggle('p');

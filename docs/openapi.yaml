@@ -2527,7 +2527,7 @@ paths:
           required: true
           schema:
             type: string
-            enum: [comment.js, comments.js, compose.js, display.js, elements.js, live.js, options.js, post.js, protocol.js, reactions.js, reads.js, regions.js, relations.js, shared.js, taps.js, theme.js, transport.js, visitor.js]
+            enum: [accounts.js, comment.js, comments.js, compose.js, display.js, elements.js, likers.js, live.js, options.js, post.js, protocol.js, reactions.js, reads.js, regions.js, relations.js, shared.js, taps.js, theme.js, transport.js, visitor.js, work.js]
           example: comments.js
         - name: If-None-Match
           in: header

@@ -1,5 +1,6 @@
 // Runs in the browser: hydrates the server's HTML, uses the shop as a person would, and reports to run.js.
 
+import { LikewiseProvider, useProfile } from '@likewise/web/react';
 import { StrictMode } from 'react';
 import { hydrateRoot } from 'react-dom/client';
 import { Shop } from './Shop.js';
@@ -26,6 +27,8 @@ const nodeSays = (count: number, liked: boolean) => until(`the node counts ${cou
   return said.count === count && said.liked === liked;
 });
 
+const Name = ({ user }: { user: string }) => <>{useProfile(user).name ?? user};</>;
+
 async function shopAndSignIn() {
   const onRecoverableError = (e: unknown) => report(`the server's HTML does not fit: ${e}`);
   const root = hydrateRoot(document.querySelector('main')!, shop(null), { onRecoverableError });
@@ -49,6 +52,11 @@ async function shopAndSignIn() {
   root.render(shop(null));
   await shows('♡ 1');
   await until('a name for screen readers', () => button().ariaLabel === 'Like, 1 like' && button().ariaPressed === 'false');
+
+  // Each name tells which users were requested with it.
+  const profiles = async (users: string[]) => ({ u1: { name: `Ann of ${users}` } });
+  root.render(<LikewiseProvider url={node} profiles={profiles}><Name user="u1" /><Name user="u2" /></LikewiseProvider>);
+  await until('one call supplies the names', () => document.querySelector('main')!.textContent === 'Ann of u1,u2;u2;');
 }
 
 shopAndSignIn().then(() => report('ok'), (e) => report(`${e}`));

@@ -5,11 +5,13 @@ import * as react from '@likewise/web/react';
 
 export const declared = {
   web: {
-    Likewise: 1, defineCommentList: 1, defineLikeButton: 1, displayForm: 1, isApproximate: 1, showCount: 1, words: 1,
+    Likewise: 1, defineCommentList: 1, defineLikeButton: 1, defineLikerList: 1, displayForm: 1, isApproximate: 1,
+    showCount: 1, words: 1,
   } satisfies Record<keyof typeof web, 1>,
-  react: { LikewiseProvider: 1, useLike: 1, useLikewise: 1 } satisfies Record<keyof typeof react, 1>,
+  react: { LikewiseProvider: 1, useLike: 1, useLikewise: 1, useProfile: 1 } satisfies Record<keyof typeof react, 1>,
   client: {
     region: 1, session: 1, state: 1, watch: 1, focus: 1, observe: 1, like: 1, unlike: 1, toggle: 1, relation: 1, flush: 1, close: 1,
+    profile: 1,
   } satisfies Record<keyof web.Likewise, 1>,
   state: {
     post: 1, liked: 1, count: 1, display: 1, approx: 1, hidden: 1, likers: 1, pending: 1, delayed: 1, error: 1,
@@ -18,12 +20,14 @@ export const declared = {
     url: 1, user: 1, token: 1, visitors: 1, regions: 1, sockets: 1, on: 1, keepSession: 1, keepTaps: 1, debounceMs: 1,
     timeoutMs: 1, retryMinMs: 1, retryMaxMs: 1, pollMs: 1, livePollMs: 1, storage: 1, fetch: 1, WebSocket: 1,
     BroadcastChannel: 1, locks: 1, now: 1, date: 1, setTimeout: 1, clearTimeout: 1, random: 1, follows: 1,
+    profiles: 1, signIn: 1,
   } satisfies Record<keyof web.Options, 1>,
 };
 
 export function neverCalled(client: web.Likewise) {
   web.defineLikeButton(new web.Likewise({ url: ['a', 'b'], token: async () => null, fetch }), { label: ({ display }) => display });
-  web.defineCommentList(client, { nameOf: (user) => user, words: { reply: 'Antworten', title: (_, display) => display } });
+  web.defineCommentList(client, { words: { reply: 'Antworten', title: (_, display) => display } });
+  web.defineLikerList(new web.Likewise({ signIn: '/login', profiles: async () => ({ u1: { name: 'Ann' } }) }), { words: { all: 'Alle' } });
   client.like(7, '❤️');
   // @ts-expect-error: no such text
   web.defineCommentList(client, { words: { answer: 'Antworten' } });

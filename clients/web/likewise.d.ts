@@ -22,6 +22,19 @@ export interface Liker {
   followed?: true;
 }
 
+/** How a user is shown. */
+export interface Profile {
+  /** Plain text. */
+  name: string | null;
+  /** The URL of an image. */
+  avatar: string | null;
+}
+
+/** Profiles by user id. A user who is missing is shown by id. */
+export type Profiles =
+  | Record<string, Partial<Profile> | null | undefined>
+  | Map<string, Partial<Profile> | null | undefined>;
+
 /** The state of a post, for display. */
 export interface LikeState {
   post: string;
@@ -51,6 +64,13 @@ export interface Options {
   token?: string | null | undefined | (() => string | null | undefined | Promise<string | null | undefined>);
   /** The users who come first in `likers`, of whom 500 are used. Default: the relation `follows` of the nodes. */
   follows?: readonly (string | number)[] | null | undefined;
+  /** Supplies the profiles of up to 100 users. Each user is requested once, or again later if the function fails. */
+  profiles?: ((users: string[]) => Profiles | Promise<Profiles>) | null | undefined;
+  /**
+   * Where elements send a person who needs an account: an HTTP or HTTPS URL, or a function that opens the page's dialog.
+   * The client calls `token` again when the function's promise resolves.
+   */
+  signIn?: string | URL | (() => unknown) | null | undefined;
   /** Whether a person without an account gets an identity from the node on the first tap. Default: true. */
   visitors?: boolean;
   /** Whether the client discovers the nearest region. Default: true. */
@@ -63,7 +83,7 @@ export interface Options {
   keepSession?: boolean;
   /** Persists undelivered taps in `storage`. Requires `user`. Default: false. */
   keepTaps?: boolean;
-  /** How long a tap waits in case the user taps again. Default: 300. */
+  /** How long a tap waits in case the user taps again, plus up to 40% of jitter. Default: 300. */
   debounceMs?: number;
   /** The request timeout. Default: 10,000. */
   timeoutMs?: number;
@@ -92,7 +112,7 @@ export interface Options {
 
 /** The client for one person on this page. */
 export class Likewise {
-  /** @throws TypeError if an option is unknown or missing */
+  /** @throws TypeError if an option is unknown, missing or unsafe */
   constructor(options?: Options);
   /** The address of the node that currently receives the requests. */
   readonly region: string;
@@ -113,6 +133,8 @@ export class Likewise {
   toggle(post: PostId): Promise<LikeState>;
   /** Resolves to a named relation, such as follows or saves. */
   relation(name: string): Promise<Relation>;
+  /** Resolves to what `profiles` supplies for a user, or to nulls if it fails. */
+  profile(user: string | number): Promise<Profile>;
   /** Sends all debounced taps and scheduled retries now. */
   flush(): void;
   /** Sends the pending taps, and stops the client. */
@@ -179,7 +201,8 @@ export const words: Words;
 export interface ButtonOptions extends Partial<Words> {
   /** The name of the element. Default: `like-button`. */
   name?: string;
-  nameOf?: (user: string) => ReturnType<NameOf> | Promise<ReturnType<NameOf>>;
+  /** The text of the link that follows a tap for which the user must sign in. Default: "Sign in". */
+  signInLabel?: string;
   reactionWords?: Partial<ReactionWords>;
 }
 
@@ -198,7 +221,8 @@ export type CommentText =
   | 'sort' | 'top' | 'new' | 'old' | 'loading' | 'empty' | 'unread' | 'again' | 'more' | 'fresh' | 'moreReplies'
   | 'signIn' | 'closed' | 'write' | 'send' | 'cancel' | 'save' | 'reply' | 'edit' | 'editing' | 'delete' | 'deleting'
   | 'report' | 'reporting' | 'pin' | 'unpin' | 'approve' | 'author' | 'pinned' | 'edited' | 'gone' | 'onlyYou'
-  | 'toApprove' | 'locked' | 'delayed' | 'sent' | 'saved' | 'deleted' | 'reported' | 'approved';
+  | 'toApprove' | 'locked' | 'delayed' | 'sent' | 'saved' | 'deleted' | 'reported' | 'approved' | 'needsAccount'
+  | 'appeal' | 'appealing' | 'appealAvailable' | 'appealPending' | 'appealRejected';
 
 /** All strings of `<comment-list>`. `display` is the formatted count. */
 export interface CommentWords extends Record<CommentText, string> {
@@ -220,8 +244,6 @@ export interface CommentWords extends Record<CommentText, string> {
 export interface CommentListOptions {
   /** The name of the element. Default: `comment-list`. */
   name?: string;
-  /** Without a name, the list shows the user's id. A function that returns a promise is called once for each user. */
-  nameOf?: (user: string) => ReturnType<NameOf> | Promise<ReturnType<NameOf>>;
   words?: Partial<CommentWords>;
 }
 
@@ -229,6 +251,19 @@ export interface CommentListOptions {
  * Defines `<comment-list post="…">`. Calling it again rebinds the lists to the new client. Does nothing on a server.
  */
 export function defineCommentList(client: Likewise, options?: CommentListOptions): void;
+
+/** The strings of `<liker-list>`. The English ones are in likewise/likers.js. */
+export interface LikerWords extends Record<
+  'title' | 'filter' | 'all' | 'loading' | 'empty' | 'searching' | 'incomplete' | 'more' | 'unread' | 'again' | 'signIn'
+  | 'needsAccount' | 'forbidden', string> {
+  /** The accessible name of a filter: "👍, 12 people". */
+  reaction(name: string, count: number, display: string): string;
+}
+
+/**
+ * Defines `<liker-list post="…">`. Calling it again rebinds the lists to the new client. Does nothing on a server.
+ */
+export function defineLikerList(client: Likewise, options?: { name?: string; words?: Partial<LikerWords> }): void;
 
 /**
  * Defines `<like-button post="…">`. Calling it again rebinds the buttons to the new client. Does nothing on a server.

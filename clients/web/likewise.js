@@ -4,11 +4,11 @@
  * docs/reference/web-client.md describes its API.
  *
  * This file is the public API, and connects the modules in ./likewise/. It imports every module that a like button
- * needs, even those that it does not use itself, so that the browser fetches them all in parallel. The modules for
- * reactions, comments and relations load on demand.
+ * needs, even those that it does not use itself, so that the browser fetches them all in parallel. The other
+ * modules load on demand.
  */
 
-import { defineCommentList, defineLikeButton } from './likewise/elements.js';
+import { defineCommentList, defineLikeButton, defineLikerList } from './likewise/elements.js';
 import { LiveSocket, STABLE_MS } from './likewise/live.js';
 import { backoff, resolveOptions } from './likewise/options.js';
 import { Posts } from './likewise/post.js';
@@ -20,7 +20,7 @@ import { Transport } from './likewise/transport.js';
 import './likewise/visitor.js';
 
 export { displayForm, isApproximate, showCount } from './likewise/display.js';
-export { defineCommentList, defineLikeButton, words } from './likewise/elements.js';
+export { defineCommentList, defineLikeButton, defineLikerList, words } from './likewise/elements.js';
 
 /** The client for one user, or for an anonymous viewer, on this page. */
 export class Likewise {
@@ -152,6 +152,11 @@ export class Likewise {
     return this.#relations.get(name);
   }
 
+  /** Resolves to a user's name and avatar. */
+  async profile(user) {
+    return (await import('./likewise/accounts.js')).profilesOf(this).load(`${user}`);
+  }
+
   /** Sends all debounced taps and scheduled retries now. */
   flush() {
     this.#taps.flush();
@@ -173,6 +178,7 @@ export class Likewise {
     timestamp: () => this.#transport.timestamp(),
     hasAccount: () => this.#transport.hasAccount,
     isClosed: () => this.#closed,
+    reload: () => this.#reloadAll(),
     retryDelayMs: (attempt) => this.#regions.waitMs() + backoff(this.#options, attempt),
     sendTap: (id, tap) => this.#transport.sendTap(id === null ? null : this.#posts.get(id).id, tap),
     request: async (method, path, init) => {
@@ -266,4 +272,5 @@ if (baseUrl && !customElements.get('like-button')) {
   const client = new Likewise({ url: tag.dataset.url ?? baseUrl });
   defineLikeButton(client);
   if (!customElements.get('comment-list')) defineCommentList(client);
+  if (!customElements.get('liker-list')) defineLikerList(client);
 }

@@ -1,5 +1,5 @@
 import type { ReactElement, ReactNode } from 'react';
-import type { LikeState, Likewise, Options, PostId } from './likewise.js';
+import type { LikeState, Likewise, Options, PostId, Profile } from './likewise.js';
 
 export interface LikewiseProviderProps extends Options {
   url: string | readonly string[];
@@ -43,3 +43,10 @@ export interface Like extends LikeState {
  * @throws Error if there is no provider above the component
  */
 export function useLike(post: PostId, options?: { likers?: boolean }): Like;
+
+/**
+ * A user's name and avatar from the provider's `profiles`. Both are null until they arrive, or if there are none.
+ *
+ * @throws Error if there is no provider above the component
+ */
+export function useProfile(user: string | number | null | undefined): Profile;

@@ -24,8 +24,9 @@ export function LikewiseProvider({ children, ...options }) {
     const given = latest.current;
     let isOpen = true;
     // After the client is closed, the latest function may belong to the next person.
-    const token = () => (isOpen && typeof latest.current.token === 'function' ? latest.current : given).token();
-    const created = new Likewise({ ...given, token: typeof given.token === 'function' ? token : given.token });
+    const current = (name) => (...args) => (isOpen && typeof latest.current[name] === 'function' ? latest.current : given)[name](...args);
+    const functions = ['token', 'profiles', 'signIn'].filter((name) => typeof given[name] === 'function');
+    const created = new Likewise({ ...given, ...Object.fromEntries(functions.map((name) => [name, current(name)])) });
     setClient(created);
     return () => {
       isOpen = false;
@@ -55,4 +56,16 @@ export function useLike(post, { likers = false } = {}) {
   const toggle = useCallback(async () => (client ? client.toggle(post) : { ...UNKNOWN, post: `${post}` }), [client, post]);
   const buttonProps = { ref, type: 'button', onClick: toggle, 'aria-pressed': state.liked, 'aria-label': words.label(state) };
   return { ...state, note: words.note(state), toggle, ref, buttonProps };
+}
+
+/** A user's name and avatar from the provider's `profiles`. Both are null until they arrive, or if there are none. */
+export function useProfile(user) {
+  const client = useLikewise();
+  const [received, setReceived] = useState(null);
+  useEffect(() => {
+    let isCurrent = user !== null && user !== undefined;
+    if (isCurrent) client?.profile(user).then((profile) => isCurrent && setReceived({ client, user, profile }));
+    return () => { isCurrent = false; };
+  }, [client, user]);
+  return received?.client === client && received.user === user ? received.profile : { name: null, avatar: null };
 }

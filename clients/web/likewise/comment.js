@@ -1,5 +1,6 @@
 // One comment of `<comment-list>`, with its buttons and its replies.
 
+import { showAvatar } from './accounts.js';
 import { displayForm } from './display.js';
 import { arrange, h, icon, Toggle, write } from './shared.js';
 import { makeForm, RequestError } from './compose.js';
@@ -9,6 +10,8 @@ const REASON_BYTES = 200;
 const REPLIES_FIRST = 3;
 const REPLIES_MORE = 20;
 const HEART = 'M12 21 3.8 12.6A5.5 5.5 0 0 1 12 5.3a5.5 5.5 0 0 1 8.2 7.3Z';
+
+const bodyOf = (reason) => (reason ? { reason: reason.replace(/\s+/g, ' ') } : {});
 
 /** The elements last as long as the comment, so that an update disturbs neither the focus nor an open form. */
 export class Comment {
@@ -33,6 +36,7 @@ export class Comment {
     this.data = data;
     const part = (tag, name, more) => h(tag, { part: name, ...more });
     const p = this.#parts = {
+      avatar: part('span', 'avatar', { 'aria-hidden': true }),
       name: part('bdi', 'name', { id: list.newElementId() }),
       author: part('span', 'badge'),
       pinned: part('span', 'badge'),
@@ -47,7 +51,8 @@ export class Comment {
       more: h('button', { type: 'button', onclick: () => this.#readReplies(true) }),
     };
     p.text.append(p.mention, p.words);
-    p.header = h('header', {}, p.name, p.author, p.pinned, p.time);
+    p.header = h('header', {}, p.avatar, p.name, h('span', { class: 'facts' }, p.author, p.pinned, p.time));
+    p.avatar.hidden = !list.profiles.isEnabled;
     const names = { 'aria-labelledby': p.name.id, 'aria-describedby': `${p.text.id} ${p.status.id}` };
     p.article = h('article', { tabindex: -1, ...names }, p.header, p.text, p.status, p.footer, p.note);
     p.thread = h('div', { part: 'replies' }, p.replies, p.more);
@@ -62,11 +67,12 @@ export class Comment {
       edit: button('edit', () => this.#edit()),
       delete: button('delete', () => this.#delete()),
       report: button('report', () => this.#report()),
+      appeal: button('appeal', () => this.#appeal()),
     };
     this.#buttons.like.append(icon(HEART), h('span'));
     this.#like = new Toggle(list.internals, list.post, `/v1/posts/${encodeURIComponent(list.post)}/${this.#path}/like`, {
       accepted: ({ current, liked, count }) => Object.assign(this.data, { liked: current ?? liked, likes: count }),
-      rejected: (problem) => this.#showNote(list.rejected(new RequestError(problem)), true),
+      rejected: (problem) => list.showRejection(p.note, new RequestError(problem)),
       changed: () => {
         if (this.#like.tap?.attempts > 0) this.#showNote(list.words.delayed);
         else if (this.#like.tap || p.note.textContent === list.words.delayed) this.#showNote('');
@@ -107,7 +113,7 @@ export class Comment {
 
   render() {
     const { data } = this;
-    const { words, user, postAuthor } = this.#list;
+    const { words, user, postAuthor, profiles } = this.#list;
     const p = this.#parts;
     const isDeleted = data.status === 'deleted';
     const [isVisible, isOwn, isPostAuthor] = [data.status === 'visible', user !== null && data.author === user, user !== null && postAuthor === user];
@@ -117,14 +123,16 @@ export class Comment {
     };
     p.header.hidden = isDeleted;
     write(p.name, isDeleted ? '' : this.#list.nameOf(data.author));
+    if (!isDeleted) showAvatar(p.avatar, data.author, profiles.get(data.author));
     show(p.author, data.author === postAuthor && words.author);
     show(p.pinned, data.pinned && words.pinned);
     write(p.time, words.time(Date.parse(data.at), this.#list.requests.now()) + (data.edited_at ? ` · ${words.edited}` : ''));
     p.time.dateTime = data.at;
     show(p.mention, data.mention && `@${this.#list.nameOf(data.mention)}`);
-    write(p.words, (data.mention ? ' ' : '') + (data.text ?? ''));
+    write(p.words, (data.mention && !profiles.isEnabled ? ' ' : '') + (data.text ?? ''));
     p.text.hidden = isDeleted || this.#form?.opener === this.#buttons.edit;
-    show(p.status, isDeleted ? words.gone : !isVisible && (isOwn ? words.onlyYou : data.locked ? words.locked : words.toApprove));
+    const appeal = { available: words.appealAvailable, pending: words.appealPending, rejected: words.appealRejected }[data.appeal];
+    show(p.status, isDeleted ? words.gone : !isVisible && (isOwn ? appeal ?? words.onlyYou : data.locked ? words.locked : words.toApprove));
 
     const isLiked = this.#isLiked();
     const likes = data.likes === undefined ? null : Math.max(0, data.likes + Number(isLiked) - Number(data.liked === true));
@@ -140,6 +148,7 @@ export class Comment {
       approve: isPostAuthor && data.status === 'restricted' && !data.locked,
       pin: isPostAuthor && isVisible && !this.#top,
       edit: isOwn && isVisible,
+      appeal: data.appeal === 'available',
       delete: (isOwn || isPostAuthor) && !isDeleted,
       report: user !== null && !isOwn && isVisible && !this.#isReported,
     };
@@ -154,9 +163,9 @@ export class Comment {
     p.thread.hidden = !hasMore && replies.length === 0;
   }
 
-  #showNote(text, isError = false) {
+  #showNote(text) {
     write(this.#parts.note, text);
-    this.#parts.note.toggleAttribute('data-bad', isError);
+    this.#parts.note.removeAttribute('data-bad');
   }
 
   #call(method, path, options) {
@@ -168,7 +177,7 @@ export class Comment {
     if (this.#isBusy) return;
     this.#isBusy = true;
     this.#showNote('');
-    await action().catch((rejection) => this.#showNote(this.#list.rejected(rejection), true));
+    await action().catch((rejection) => this.#list.showRejection(this.#parts.note, rejection));
     this.#isBusy = false;
   }
 
@@ -235,7 +244,7 @@ export class Comment {
       this.render();
       if (hadFocus) (this.#replies.get(first?.id) ?? this).focus();
     } catch (rejection) {
-      this.#showNote(this.#list.rejected(rejection), true);
+      this.#list.showRejection(this.#parts.note, rejection);
     }
     this.#isReading = false;
   }
@@ -277,11 +286,24 @@ export class Comment {
   #report() {
     const { words } = this.#list;
     const submit = async (reason, delayed) => {
-      await this.#call('POST', '/reports', { body: reason ? { reason: reason.replace(/\s+/g, ' ') } : {}, delayed });
+      await this.#call('POST', '/reports', { body: bodyOf(reason), delayed });
       this.#isReported = true;
       this.#showNote(words.reported);
     };
     this.#open('report', { label: words.reporting, action: words.report, bytesMax: REASON_BYTES, isOptional: true, submit });
+  }
+
+  #appeal() {
+    const { words } = this.#list;
+    const submit = async (reason, delayed) => {
+      this.#changed(await this.#call('POST', '/appeal', { body: bodyOf(reason), expects: 'id', delayed }).catch((rejection) => {
+        // An attempt without a response, or another window, has already appealed.
+        if (rejection.problem?.status !== 409) throw rejection;
+        return this.#call('GET', '', { expects: 'id' });
+      }));
+      this.#list.announce(this.#parts.status.textContent);
+    };
+    this.#open('appeal', { label: words.appealing, action: words.appeal, bytesMax: REASON_BYTES, isOptional: true, submit });
   }
 
   /** The comment keeps its place until the next read, so that it does not jump away from the user. */

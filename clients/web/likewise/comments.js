@@ -1,8 +1,9 @@
 // `<comment-list post="…">`: the comments of a post, and a form for a new one. elements.js loads this module when such
 // an element appears. User content reaches the page only as text nodes.
 
+import { profilesOf, signInControl } from './accounts.js';
 import { Comment, TEXT_BYTES } from './comment.js';
-import { displayForm, syncNames } from './display.js';
+import { displayForm } from './display.js';
 import { STYLE, WORDS } from './theme.js';
 import { arrange, fire, h, internalsOf, sheetOf, write } from './shared.js';
 import { makeForm, RequestError, Requests } from './compose.js';
@@ -20,7 +21,7 @@ class CommentList {
   user = null;
   postAuthor = null;
   #element;
-  #options;
+  #client;
   #live; // the client's state of the post
   #settings = {};
   #hasAccount = null; // as of the last read of the user
@@ -39,7 +40,6 @@ class CommentList {
   #changesInFlight = 0; // the number of the user's changes in flight
   #changeVersion = 0; // incremented for each change by the user, which an earlier read may not include
   #lastElementId = 0;
-  #names = syncNames((user) => this.#options.nameOf?.(user), () => this.#schedule('draw', 0, () => this.#render()));
   #timers = {};
   #cleanups = []; // null when the list has stopped
   #parts;
@@ -47,11 +47,12 @@ class CommentList {
   constructor(element, post, client, options) {
     Object.assign(this, { post, internals: internalsOf(client), requests: new Requests(client, post), words: { ...WORDS, ...options.words } });
     this.#element = element;
-    this.#options = options;
+    this.#client = client;
+    this.profiles = profilesOf(client);
     this.#sort = SORTS.includes(element.getAttribute('sort')) ? element.getAttribute('sort') : SORTS[0];
     this.#build();
     this.#live = this.internals.addExtra(post, 'comments');
-    this.#cleanups = [client.watch(post, () => this.#onPostChanged()), client.observe(element, post)];
+    this.#cleanups = [client.watch(post, () => this.#onPostChanged()), client.observe(element, post), this.profiles.watch(() => this.#renderAll())];
     this.#tick();
     this.#poll();
     this.#load();
@@ -78,7 +79,7 @@ class CommentList {
       title: h('span', { part: 'title', role: 'heading', 'aria-level': 2, tabindex: -1, id: this.newElementId() }),
       sort,
       form: makeForm(this, { label: words.write, action: words.send, draft: this.draft('new'), bytesMax: TEXT_BYTES, submit }).element,
-      signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, words.signIn)),
+      signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, signInControl(this.#client, words.signIn) ?? words.needsAccount)),
       closed: h('p', { part: 'hint' }, words.closed),
       fresh: button(() => this.#read({ from: p.fresh }), words.fresh),
       list: h('ol', { part: 'list', role: 'list' }),
@@ -93,7 +94,7 @@ class CommentList {
     const root = this.#element.shadowRoot ?? this.#element.attachShadow({ mode: 'open' });
     root.adoptedStyleSheets = [sheet ??= sheetOf(STYLE)];
     const head = h('header', { class: 'head' }, p.title, p.sort);
-    root.replaceChildren(h('div', { role: 'group', 'aria-labelledby': p.title.id }, head, p.form, p.signIn, p.closed, p.fresh, p.list, p.state, p.more, p.announcer));
+    root.replaceChildren(h('div', { role: 'group', 'aria-labelledby': p.title.id, class: this.profiles.isEnabled ? 'profiles' : '' }, head, p.form, p.signIn, p.closed, p.fresh, p.list, p.state, p.more, p.announcer));
   }
 
   stop() {
@@ -114,9 +115,9 @@ class CommentList {
     return this.#settings.deleted !== 'hide';
   }
 
-  /** Returns a user's display name. An asynchronous name is requested once, and the id is shown until it arrives. */
+  /** Returns a user's name, or the id until the page has supplied one. */
   nameOf(user) {
-    return this.#names(user) || user;
+    return this.profiles.get(user).name ?? user;
   }
 
   /** Returns a unique id for an element. */
@@ -136,12 +137,14 @@ class CommentList {
     this.#parts.announcer.replaceChildren(h('span', {}, text));
   }
 
-  /** Reports a failed request to the page, and returns the message for the user. */
-  rejected(rejection) {
+  /** Reports a failed request to the page, and to the user in the element `note`. */
+  showRejection(note, rejection) {
     if (!(rejection instanceof RequestError)) globalThis.reportError(rejection);
     const { problem = {} } = rejection;
     fire(this.#element, 'likewise-rejected', problem);
-    return this.words.rejection(problem);
+    const message = this.words.rejection(problem);
+    note.replaceChildren((problem.status === 401 && signInControl(this.#client, message, { keepsPage: true })) || message);
+    note.toggleAttribute('data-bad', true);
   }
 
   markChanged() {
@@ -201,7 +204,9 @@ class CommentList {
     this.postAuthor = author ?? null;
     this.#settings = allowed;
     this.#hasAccount = hasAccount;
+    const wasSigningIn = this.#parts.signIn.matches(':focus-within');
     this.#tick();
+    if (wasSigningIn && this.mayWrite) this.#parts.form.elements[0].focus();
   }
 
   /**
@@ -271,9 +276,13 @@ class CommentList {
 
   /** Keeps relative times such as "5 minutes ago" up to date. */
   #tick() {
+    this.#renderAll();
+    this.#schedule('tick', MINUTE_MS, () => this.#tick());
+  }
+
+  #renderAll() {
     for (const comment of this.#comments.values()) comment.render();
     this.#render();
-    this.#schedule('tick', MINUTE_MS, () => this.#tick());
   }
 
   /** Comments must not move while the user is reading them. */

@@ -146,7 +146,7 @@ export function makeForm(list, { label, question, action, draft = {}, bytesMax, 
       field.value = '';
       showNote('');
     } catch (rejection) {
-      showNote(list.rejected(rejection), true);
+      list.showRejection(note, rejection);
     } finally {
       setBusy(false);
     }

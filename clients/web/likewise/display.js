@@ -1,4 +1,4 @@
-// Formats counts and names for display, and animates the changes of counts.
+// Formats counts for display, and animates their changes.
 
 /** Returns whether the display form of a count omits digits. */
 export const isApproximate = (count) => count >= 10_000;
@@ -53,19 +53,4 @@ export function showCount(element, { count, display }, { durationMs = 400, onSho
   const jumps = count !== null && Math.abs(count - from) > 1 && displayForm(from) !== display;
   const mayMove = durationMs > 0 && !document.hidden && !matchMedia('(prefers-reduced-motion: reduce)').matches;
   step(jumps && mayMove ? start : Infinity);
-}
-
-/** Makes `nameOf` synchronous. A promised name is requested once, and is null until `onArrival` is called. */
-export function syncNames(nameOf, onArrival) {
-  const promised = new Map();
-  return (user) => {
-    const name = promised.has(user) ? promised.get(user) : nameOf?.(user);
-    if (!name?.then) return name;
-    promised.set(user, null);
-    name.then((found) => {
-      promised.set(user, found);
-      onArrival();
-    }, () => {});
-    return null;
-  };
 }

@@ -1,13 +1,13 @@
-// The custom elements `<like-button>` and `<comment-list>`. The code for reactions and comments loads on demand.
+// The custom elements `<like-button>`, `<comment-list>` and `<liker-list>`. All but a plain button loads on demand.
 
-import { displayForm, showCount, syncNames } from './display.js';
+import { displayForm, showCount } from './display.js';
 
 /** The strings of a button, each computed from a state. A page overrides them for other languages. */
 export const words = {
   /** The accessible name. It does not depend on `liked`, which `aria-pressed` conveys. */
   label: ({ count, display }) => (count === null ? 'Like' : `Like, ${display} like${count === 1 ? '' : 's'}`),
 
-  /** Names one liker. User ids are rarely names, so it mentions only users for whom `nameOf` returns a name. */
+  /** Names the first liker for whom `nameOf` returns a name. */
   likedBy({ count, hidden, liked, likers }, nameOf = () => null) {
     const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
     if (!hidden && (!name || count === null)) return '';
@@ -22,7 +22,7 @@ export const words = {
   note({ error, delayed }) {
     if (!error) return delayed ? 'Not saved yet. Still trying…' : '';
     if (error.field === 'post') return 'This cannot be liked: its id is not valid.';
-    if (error.status === 401) return 'Not counted. Please sign in.';
+    if (error.status === 401) return 'Not counted: you are not signed in.';
     if (error.status !== 429) return 'Not counted. Please try again later.';
     const minutes = Math.ceil(error.retry_after / 60) || 1;
     const [amount, unit] = minutes < 120 ? [minutes, 'minute'] : [Math.ceil(minutes / 60), 'hour'];
@@ -31,7 +31,7 @@ export const words = {
 };
 
 const STYLE = `
-:host { display: inline-flex; flex-wrap: wrap; align-items: baseline; gap: 0 .4em }
+:host { display: inline-flex; flex-wrap: wrap; align-items: baseline; gap: 0 .4em; max-width: 100% }
 :host([hidden]) { display: none }
 button { all: unset; cursor: pointer; display: inline-flex; align-items: baseline; gap: .35em; padding: .2em .4em; border-radius: .3em }
 button:focus-visible { outline: 2px solid; outline-offset: 2px }
@@ -40,7 +40,9 @@ svg { width: 1.15em; height: 1.15em; vertical-align: -.2em; fill: none; stroke: 
 [aria-pressed=true] svg { fill: currentColor }
 [part=count] { font-variant-numeric: tabular-nums }
 [part=count]:empty, [part=liked-by]:empty { display: none }
-[part=note] { font-size: .85em }
+[part=liked-by] { flex: 1 9em; min-width: 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap }
+[part=note], [part=sign-in] { font-size: .85em }
+[part=sign-in] { color: inherit; text-decoration: underline }
 [part=note]:empty { position: absolute }
 @media (prefers-reduced-motion: no-preference) {
   svg { transition: scale .15s }
@@ -127,7 +129,10 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
     });
     return (post, client, options) => {
       let current = null;
-      const nameOf = syncNames(options.nameOf, () => current && show(current));
+      let knownName = () => null;
+      const likers = element.hasAttribute('likers');
+      // A hidden count shows likers without the attribute, on pages that do not expect to see ids.
+      const nameOf = (user) => knownName(user) ?? (likers && !current.likers.some((other) => knownName(other.user)) ? user : null);
       const textOf = (what, state) => (options[what] ?? words[what])(state, nameOf);
       const show = (state) => {
         current = state;
@@ -145,9 +150,14 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
           if (part.textContent !== text) part.textContent = text;
         }
       };
-      const likers = element.hasAttribute('likers');
-      if (likers && !options.nameOf && !options.likedBy) console.warn('likewise: the attribute `likers` needs the option `nameOf`');
-      const stops = [client.watch(post, show, { likers }), client.observe(element, post), () => { current = null; }];
+      const stops = [client.watch(post, show, { likers }), client.observe(element, post)];
+      const { profiles, signIn } = client[Symbol.for('likewise.internals')].options();
+      if (profiles || signIn) {
+        stops.push(attach(import('./accounts.js'), element, post, client, options, (names) => {
+          knownName = names;
+          show(current);
+        }));
+      }
       if (element.hasAttribute('reactions')) {
         stops.push(attach(import('./reactions.js'), element, post, client, options));
       }
@@ -160,5 +170,12 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
 export function defineCommentList(initialClient, { name = 'comment-list', ...given } = {}) {
   define(name, [initialClient, given], (element) => (...args) => [
     attach(import('./comments.js'), element, ...args),
+  ]);
+}
+
+/** Defines `<liker-list post="…">`, in the same way. */
+export function defineLikerList(initialClient, { name = 'liker-list', ...given } = {}) {
+  define(name, [initialClient, given], (element) => (...args) => [
+    attach(import('./likers.js'), element, ...args),
   ]);
 }

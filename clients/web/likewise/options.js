@@ -7,13 +7,15 @@ const DEFAULTS = {
   user: null, // the user id under `auth none`; with a token, only the key for stored data
   token: null, // a string, or a function that fetches a token (again if it is rejected); null if not signed in
   follows: null, // the ids of the users whom the user follows, unless the nodes have the relation `follows`
+  profiles: null, // a function that fetches the names and avatars of a list of users
+  signIn: null, // the URL of the page's sign-in, or a function that opens it
   visitors: true, // a person without a token or a user id gets an identity from the node on the first tap
   regions: true, // discover the nearest region through /v1/regions
   sockets: true, // subscribe to the posts in focus over a WebSocket
   on: 'count', // the socket reports every new `count`, or only every new `display` form
   keepSession: false, // persist the session in localStorage
   keepTaps: false, // persist undelivered taps in localStorage
-  debounceMs: 300, // how long a tap waits in case the user taps again
+  debounceMs: 300, // how long a tap waits at least, in case the user taps again
   timeoutMs: 10_000, // the request timeout
   retryMinMs: 250, // the maximum delay before the first retry; doubles with each retry
   retryMaxMs: 30_000, // the maximum delay before any retry
@@ -38,14 +40,20 @@ export function resolveOptions(given) {
   }
   const defined = Object.entries(given).filter(([, value]) => value !== undefined);
   const options = { ...DEFAULTS, ...Object.fromEntries(defined) };
-    options.user = `${options.user ?? ''}` || null;
-    options.token ||= null;
+  options.user = `${options.user ?? ''}` || null;
+  options.token ||= null;
   if (options.url === null && globalThis.document) {
     throw new TypeError('url: missing (expected: the address of a node)');
   }
-    if ((options.keepSession || options.keepTaps) && options.user === null) {
-      throw new TypeError('user: missing (expected: the user whose data keepSession and keepTaps store)');
+  if ((options.keepSession || options.keepTaps) && options.user === null) {
+    throw new TypeError('user: missing (expected: the user whose data keepSession and keepTaps store)');
+  }
+  if (options.signIn && typeof options.signIn !== 'function') {
+    options.signIn = `${options.signIn}`;
+    if (!/^https?:$/.test(new URL(options.signIn, 'http://none.invalid').protocol)) {
+      throw new TypeError('signIn: unsafe (expected: an HTTP or HTTPS URL, or a function)');
     }
+  }
   return options;
 }
 

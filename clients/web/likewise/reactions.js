@@ -43,10 +43,10 @@ let sheet;
 const namesByClient = new WeakMap();
 
 /** Some fonts have monochrome emoji. The style that avoids them would also turn digits into emoji. */
-const emojiOf = (name) => h('span', /[\d#*]/.test(name) ? {} : { class: 'emoji' }, name);
+export const emojiOf = (name) => h('span', /[\d#*]/.test(name) ? {} : { class: 'emoji' }, name);
 
 /** Resolves to the reaction names, read once per client, or to null if the request is rejected or the client closed. */
-function namesOf(client) {
+export function namesOf(client) {
   const internals = internalsOf(client);
   const read = async () => {
     const init = { asUser: false, isValid: ({ reactions }) => Array.isArray(reactions) };
@@ -62,7 +62,7 @@ function namesOf(client) {
 }
 
 /** The reactions of one post as the user sees them: the node's last response plus the taps in flight. */
-class Reactions {
+export class Reactions {
   #client;
   #post;
   #names;

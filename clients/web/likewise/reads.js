@@ -122,6 +122,7 @@ export class Reader {
       if (!isCount(entry) && !lacks('count')) return false;
       post.isPartial = lacks('count') || lacks('liked');
       const hasLiked = typeof entry.liked === 'boolean';
+      if (hasLiked && post.error?.status === 401) post.error = null; // the user has signed in since
       const isAfterTaps = post.tapResponses === before.tapResponses;
       if (isAfterTaps && !post.sending && !post.outcomeUnknown && !lacks('liked')) {
         post.serverLiked = hasLiked ? entry.liked : retries > 0 && post.serverLiked === true;

@@ -1,4 +1,4 @@
-// Helpers that reactions.js and comments.js share. These modules receive the client as an argument and never import
+// Helpers for the modules that load on demand. These modules receive the client as an argument and never import
 // likewise.js, because a page may have loaded that file under a different URL.
 
 import { DAY_MS, isTransient, newIdempotencyKey } from './protocol.js';

@@ -1,4 +1,4 @@
-// The strings and the style sheet of `<comment-list>`.
+// The strings of `<comment-list>`, and the style sheet that it shares with `<liker-list>`.
 
 const UNITS = [['day', 86_400], ['hour', 3_600], ['minute', 60]];
 const WEEK = 604_800;
@@ -19,6 +19,7 @@ export const WORDS = {
   replies: (count, display) => `Show ${display} ${count === 1 ? 'reply' : 'replies'}`,
   moreReplies: 'Show more replies',
   signIn: 'Sign in to write a comment.',
+  needsAccount: 'Only people with an account can write comments.',
   closed: 'Comments are turned off.',
   write: 'Write a comment',
   send: 'Comment',
@@ -33,6 +34,11 @@ export const WORDS = {
   deleting: 'Delete this comment? This cannot be undone.',
   report: 'Report',
   reporting: 'What is wrong with this comment? (optional)',
+  appeal: 'Appeal',
+  appealing: 'Why should it be shown? (optional)',
+  appealAvailable: 'Hidden by a moderator. Only you see this.',
+  appealPending: 'Only you see this. A moderator will review your appeal.',
+  appealRejected: 'Only you see this. Your appeal was rejected.',
   pin: 'Pin',
   unpin: 'Unpin',
   approve: 'Approve',
@@ -62,6 +68,7 @@ export const WORDS = {
   rejection({ status, type = '', field, detail, retry_after: seconds }) {
     if (type.endsWith('/comments-closed')) return 'You cannot comment on this post.';
     if (type.endsWith('/rejected-by-filter')) return 'This was not accepted. Please use other words.';
+    if (type.endsWith('/banned') && detail) return detail;
     if (status === 401) return 'Please sign in, and try again.';
     if (status === 404) return 'This comment is no longer there.';
     if (status === 409 && field === 'version') return 'This comment was edited. Please read it again.';
@@ -102,14 +109,23 @@ textarea::placeholder { color: var(--muted) }
 [part=note][data-bad] { font-weight: 600; color: var(--color) }
 [part=hint] { padding: .6em 0; color: var(--muted) }
 [part=hint]:empty { padding: 0 }
+[part=sign-in] { min-height: 0; padding: 0; font-size: inherit; color: var(--color); text-align: start; text-decoration: underline }
+[part=avatar] { display: grid; flex: none; place-items: center; width: 2.25em; height: 2.25em; overflow: hidden; border-radius: 50%;
+  background: color-mix(in srgb, currentColor 12%, transparent); font-weight: 600 }
+[part=avatar]:empty::before { content: attr(data-initial) }
+[part=avatar] img { width: 2.25em; height: 2.25em; object-fit: cover }
 [part=comment] { margin-top: .9em }
-[part=comment] header { gap: 0 .5em; align-items: baseline }
+[part=comment] header, .facts { display: flex; flex-wrap: wrap; gap: 0 .5em; align-items: baseline }
 [part=name] { font-weight: 650; overflow-wrap: anywhere; min-width: 0 }
 [part=time] { font-size: .8em; color: var(--muted) }
 [part=badge] { padding: 0 .55em; border: 1px solid var(--line); border-radius: 1em; font-size: .75em }
 /* Stacked accents must not paint over other comments. */
 [part=text] { white-space: pre-wrap; overflow-wrap: anywhere; max-height: 24em; overflow: hidden auto }
 [part=mention] { font-weight: 600; color: var(--color) }
+/* A name has a line of its own, so that nothing moves when it replaces an id. */
+.profiles [part=comment] header { display: grid; grid-template-columns: auto minmax(0, 1fr); align-items: center; gap: 0 .6em; margin-bottom: .2em; line-height: 1.3 }
+.profiles [part=avatar] { grid-row: span 2 }
+.profiles :is([part=name], [part=mention]) { display: block; width: fit-content; max-width: 100%; height: 1lh; overflow: hidden; text-overflow: ellipsis; white-space: nowrap }
 [part=status] { font-size: .875em; font-style: italic; color: var(--muted) }
 footer { margin-inline-start: -.5em; color: var(--muted) }
 footer button { display: inline-flex; align-items: center; gap: .3em; min-width: 2.3em }

@@ -5,31 +5,7 @@ import { DAY_MS, validatePostId, isProblem, MINUTE_MS, jsonBody } from './protoc
 
 const SIGNING_KEY_WAIT_MS = 10_000; // how long a tap waits for a node to receive the signing key of the token
 const RECENT_MAX = 16; // the posts of the most recent taps; a session holds no more
-const WORK_SLICE_MS = 8; // how long the proof of work runs before it yields to the page
-const WORK_BATCH = 64; // hashes that are computed concurrently
 const WORK_TRIES = 3; // a challenge may expire while a slow phone works on it
-
-/** Lets the page render and handle input. Avoids timers, because browsers throttle them in hidden tabs. */
-const yieldToPage = () => new Promise((resolve) => {
-  const { port1, port2 } = new MessageChannel();
-  port1.onmessage = () => resolve(port1.close());
-  port2.postMessage(null);
-});
-
-/** Finds a nonce for which the SHA-256 of `challenge:nonce` begins with `bits` zero bits (at most 32). */
-async function proveWork({ challenge, bits }) {
-  const encoder = new TextEncoder();
-  const hash = (nonce) => crypto.subtle.digest('SHA-256', encoder.encode(`${challenge}:${nonce}`));
-  let since = performance.now();
-  for (let first = 0; ; first += WORK_BATCH) {
-    const hashes = await Promise.all(Array.from({ length: WORK_BATCH }, (_, i) => hash(first + i)));
-    const found = hashes.findIndex((bytes) => Math.clz32(new DataView(bytes).getUint32(0)) >= bits);
-    if (found >= 0) return { challenge, nonce: `${first + found}` };
-    if (performance.now() - since < WORK_SLICE_MS) continue;
-    await yieldToPage(); // Chromium delivers hashes without yielding to the page
-    since = performance.now();
-  }
-}
 
 /**
  * The identity of a browser whose user has no account. All tabs share it through the storage, so it is read from there
@@ -123,6 +99,7 @@ export class Visitor {
     for (let tries = 0; tries < WORK_TRIES && isProblem(response, 'work-required'); tries += 1) {
       if (!crypto.subtle) console.warn('likewise: the node requires a proof of work, which needs an HTTPS page');
       if (!crypto.subtle || !(response.body.bits <= 32)) break;
+      const { proveWork } = await import('./work.js');
       response = await this.#hooks.request(jsonBody(await proveWork(response.body)));
     }
     if (response.status < 300) this.#saveToken(null, response.body);

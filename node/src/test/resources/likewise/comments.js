@@ -116,13 +116,98 @@ export const tests = {
 
   async 'a user who signs in on another page can write after coming back'() {
     let token = null;
-    const { clock, net, comments, one, send } = await listing({ user: null, token: () => token, ready: 'hint' });
-    equal([one('hint').textContent, one('form').hidden], ['Sign in to write a comment.', true]);
+    const { clock, net, comments, one, send } = await listing({ user: null, token: () => token, signIn: '/login', ready: 'hint' });
+    equal([one('hint').textContent, one('sign-in').getAttribute('href'), one('form').hidden], ['Sign in to write a comment.', '/login', true]);
     token = 't1';
     document.dispatchEvent(new Event('visibilitychange'));
     await eventually(clock, () => !one('form').hidden);
     await send('hello');
     equal([comments.length, net.requests.find(isAdd).headers.Authorization, one('hint').hidden], [1, 'Bearer t1', true]);
+  },
+
+  async 'a user who signs in through a dialog continues in the field'() {
+    let token = null;
+    const { clock, element, one } = await listing({ user: null, token: () => token, signIn: async () => { token = 't1'; }, ready: 'hint' });
+    one('sign-in').focus();
+    one('sign-in').click();
+    await eventually(clock, () => !one('form').hidden);
+    ok(element.shadowRoot.activeElement === one('field'), 'the field has the focus');
+  },
+
+  async 'an expired sign-in is renewed in another tab, which keeps the draft'() {
+    const { node, one, send } = await listing({ signIn: '/login' });
+    node.first = (request) => (isAdd(request) ? problem(401, 'unauthorized') : undefined);
+    await send('mine');
+    const link = one('note').firstChild;
+    equal([one('field').value, link.textContent, link.getAttribute('href'), link.target], ['mine', 'Please sign in, and try again.', '/login', '_blank']);
+  },
+
+  async 'a banned user is told so once, and keeps the draft and the token'() {
+    let fetched = 0;
+    const { clock, net, node, one, send } = await listing({ token: () => `t${fetched += 1}`, comments: [commentOf('a', 'one', { author: 'u2' })] });
+    const detail = 'You are banned until 1 March 2030.';
+    node.first = ({ method, path }) => (method !== 'GET' && path.includes('/comments') ? response(403, { type: '/problems/banned', status: 403, detail }) : undefined);
+    await send('mine');
+    equal([one('field').value, one('note').textContent, one('form').hidden], ['mine', detail, false]);
+    one('like').click();
+    await clock.advance(20_000);
+    equal([one('comment').querySelector('[part=note]').textContent, one('like').ariaPressed], [detail, 'false']);
+    equal([net.requests.filter(({ method, path }) => method !== 'GET' && path.includes('/comments')).length, fetched], [2, 1]);
+  },
+
+  async 'an author appeals once, even if the response is lost'() {
+    for (const isLost of [false, true]) {
+      const hidden = commentOf('a', 'one', { status: 'filtered', locked: true, appeal: 'available' });
+      const { clock, net, node, one } = await listing({ comments: [hidden], ready: 'appeal' });
+      node.first = ({ path }) => {
+        if (path.endsWith('/comments/a')) return response(200, hidden);
+        if (!path.endsWith('/comments/a/appeal')) return undefined;
+        if (hidden.appeal === 'pending') return problem(409, 'conflict');
+        hidden.appeal = 'pending';
+        return isLost ? networkError() : response(200, hidden);
+      };
+      equal(one('status').textContent, 'Hidden by a moderator. Only you see this.');
+      one('appeal').click();
+      one('comment').querySelector('textarea').value = 'It is\na quote';
+      one('comment').querySelector('[part=send]').click();
+      await clock.advance(5_000);
+      equal([one('status').textContent, one('appeal'), one('comment').querySelector('form')], ['Only you see this. A moderator will review your appeal.', null, null]);
+      const { method, body } = net.requests.find(({ path }) => path.endsWith('/appeal'));
+      equal([method, body], ['POST', '{"reason":"It is a quote"}']);
+    }
+  },
+
+  async 'a rejected appeal is final'() {
+    const { one } = await listing({ comments: [commentOf('a', 'one', { status: 'filtered', appeal: 'rejected' })] });
+    equal([one('status').textContent, one('appeal')], ['Only you see this. Your appeal was rejected.', null]);
+  },
+
+  async 'only the comments of others can be reported'() {
+    const { element } = await listing({ comments: [commentOf('mine', 'one'), commentOf('other', 'two', { author: 'u2' })] });
+    equal([...element.shadowRoot.querySelectorAll('[part~=report]')].map((button) => button.closest('li').dataset.id), ['other']);
+  },
+
+  async 'names and avatars replace ids without moving a comment'() {
+    const calls = [];
+    const profiles = (users) => new Promise((resolve) => { calls.push({ users, resolve }); });
+    const comments = [commentOf('a', 'one', { author: 'u2', mention: 'u3', pinned: true }), commentOf('b', 'two', { author: 'u2' })];
+    const { clock, element, one } = await listing({ comments, profiles });
+    const all = (selector) => [...element.shadowRoot.querySelectorAll(selector)];
+    const places = () => all('li, time, footer, [part=avatar], [part=text] span').map((each) => each.getBoundingClientRect());
+    await clock.advance(120_000);
+    equal([calls.map(({ users }) => users), one('name').textContent, one('mention').textContent], [[['u2', 'u3']], 'u2', '@u3']);
+    const before = places();
+    const name = '<img src=x> '.repeat(50).trim();
+    calls[0].resolve({ u2: { name, avatar: 'data:image/svg+xml,<svg xmlns="http://www.w3.org/2000/svg" width="900" height="90"/>' }, u3: { name, avatar: 'data:,' } });
+    await eventually(clock, () => all('img')[0]?.complete);
+    equal([one('name').textContent, one('mention').textContent, all('img').length], [name, `@${name}`, 2]);
+    equal(places(), before);
+  },
+
+  async 'an avatar that fails to load leaves the initial'() {
+    const { clock, one } = await listing({ comments: [commentOf('a', 'one')], profiles: () => ({ u1: { name: 'éva', avatar: 'data:,' } }) });
+    await eventually(clock, () => one('name').textContent === 'éva' && one('avatar').children.length === 0);
+    equal(getComputedStyle(one('avatar'), '::before').content, '"É"');
   },
 
   async 'a failed read shows an error, and is retried on a click'() {

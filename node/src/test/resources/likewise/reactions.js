@@ -30,7 +30,7 @@ export const tests = {
     placed(defineLikeButton, client, { post: 'p1' });
     await clock.advance(1_000);
     equal(net.requests.map(({ path, search }) => path + search), ['/v1/likes:lookup']);
-    const onDemand = /\/likewise\/(comments?|compose|reactions|shared|theme)\.js/;
+    const onDemand = /\/likewise\/(accounts|comments?|compose|likers|reactions|shared|theme|work)\.js/;
     equal(performance.getEntriesByType('resource').filter(({ name }) => onDemand.test(name)), []);
   },
 

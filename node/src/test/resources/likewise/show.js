@@ -1,7 +1,7 @@
 // Rendering: formatted counts and the like button.
 
 import { defineLikeButton, displayForm, isApproximate, showCount, words } from 'likewise';
-import { response, equal, isRead, isTap, ok, problem, world } from './fakes.js';
+import { response, equal, eventually, isRead, isTap, ok, problem, world } from './fakes.js';
 
 const frames = (n) => new Promise((resolve) => (n === 0 ? resolve() : requestAnimationFrame(() => frames(n - 1).then(resolve))));
 
@@ -23,8 +23,8 @@ const state = (count) => ({ count, display: count === null ? '' : displayForm(co
 let defined = 0;
 
 /** Creates a button under a new element name, because a name can be defined only once. */
-async function button(counts, options) {
-  const all = world();
+async function button(counts, { profiles, ...options } = {}) {
+  const all = world({ profiles });
   Object.assign(all.net.counts, counts);
   const name = `like-button-${(defined += 1)}`;
   defineLikeButton(all.client, { name, ...options });
@@ -154,25 +154,25 @@ export const tests = {
   },
 
   async hiddenCountShowsLikers() {
-    const all = await button({}, { nameOf: (user) => ({ u8: 'Ann' })[user] });
+    const all = await button({}, { profiles: () => ({ u8: { name: 'Ann' } }) });
     const sample = ['u7', 'u8', 'u9'].map((user) => ({ user }));
     const entry = ({ search }) => ({ hidden: true, liked: false, ...(search === '?with=sample' && { sample }) });
     all.net.rules.push((request) => isRead(request) && response(200, { posts: { q: entry(request) } }));
     all.host.setAttribute('post', 'q');
     all.client.focus('q');
     await all.clock.advance(100_000);
-    equal(part(all, 'liked-by'), 'Liked by Ann and others');
+    await eventually(all.clock, () => part(all, 'liked-by') === 'Liked by Ann and others');
     equal(all.net.requests.filter((request) => !isRead(request)), [], 'requests besides the lookups');
   },
 
   async likersAttributeNamesALikerBesideTheCount() {
-    const all = await button({ p: 4202 }, { nameOf: (user) => ({ u8: 'Alice' })[user] });
+    const all = await button({ p: 4202 }, { profiles: () => ({ u8: { name: 'Alice' } }) });
     const p = { count: 4202, liked: false, sample: [{ user: 'u8', reaction: '👍' }] };
     all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p } }));
     equal(part(all, 'liked-by'), '');
     all.host.setAttribute('likers', '');
     await all.clock.advance(100_000);
-    equal(part(all, 'liked-by'), 'Liked by Alice and 4,201 others');
+    await eventually(all.clock, () => part(all, 'liked-by') === 'Liked by Alice and 4,201 others');
     equal(all.net.requests.filter(({ search }) => search.includes('sample')).length, 1, 'polls stay cacheable');
     all.button.click();
     equal(part(all, 'liked-by'), 'Liked by you, Alice and 4,201 others');
@@ -180,15 +180,18 @@ export const tests = {
 
   async asynchronousNameIsRequestedOnceAndShownWhenItArrives() {
     const pending = [];
-    const all = await button({ p: 2 }, { nameOf: () => new Promise((resolve) => { pending.push(resolve); }) });
+    const all = await button({ p: 2 }, { profiles: () => new Promise((resolve) => { pending.push(resolve); }) });
     const p = { count: 2, liked: false, sample: [{ user: 'u8' }] };
     all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p } }));
     all.host.setAttribute('likers', '');
     await all.clock.advance(100_000);
-    equal(part(all, 'liked-by'), '');
-    pending[0]('Alice');
+    await eventually(all.clock, () => pending.length > 0);
+    equal(part(all, 'liked-by'), 'Liked by u8 and 1 other');
+    const height = all.host.offsetHeight;
+    const name = 'Alice '.repeat(100).trim();
+    pending[0]({ u8: { name } });
     await all.clock.advance(1);
-    equal([part(all, 'liked-by'), pending.length], ['Liked by Alice and 1 other', 1]);
+    equal([part(all, 'liked-by'), pending.length, all.host.offsetHeight], [`Liked by ${name} and 1 other`, 1, height]);
   },
 
   async likersOfAPageTakeOneRequestForFiftyPosts() {

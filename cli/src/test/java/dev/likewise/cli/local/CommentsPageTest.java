@@ -89,10 +89,11 @@ class CommentsPageTest {
                 <html lang=en>
                 <link rel=icon href=data:,>
                 <script type=module>
-                  import { Likewise, defineCommentList, defineLikeButton } from '%s/likewise.js';
+                  import { Likewise, defineCommentList, defineLikeButton, defineLikerList } from '%s/likewise.js';
                   const client = new Likewise({ user: '%s', regions: false });
                   defineLikeButton(client);
                   defineCommentList(client);
+                  defineLikerList(client);
                 </script>
                 %s
                 """.formatted(us(), user, elements)));
@@ -162,8 +163,8 @@ class CommentsPageTest {
         browser.script("""
                 const { Likewise, defineCommentList } = await import(arguments[0] + '/likewise.js');
                 globalThis.asked = 0;
-                const nameOf = async () => `Ann ${asked += 1}`;
-                defineCommentList(new Likewise({ regions: false }), { nameOf });""".transform(body -> "return (async () => {" + body + "})()"), us());
+                const profiles = async () => ({ u7: { name: `Ann ${asked += 1}` } });
+                defineCommentList(new Likewise({ regions: false, profiles }));""".transform(body -> "return (async () => {" + body + "})()"), us());
 
         awaitTexts("[part=name]", "Ann 1|Ann 1");
     }
@@ -189,6 +190,28 @@ class CommentsPageTest {
         awaitTexts("[part~=reaction]", "👍1");
         browser.script("return call('al', 'PUT', '/v1/me/likes/keys', { reaction: '❤️' })");
         awaitTexts("[part~=mine]", "❤️1");
+    }
+
+    @Test
+    void likersAreFilteredAndPagedByKeyboard() {
+        given("""
+                for (let i = 10; i < 35; i++) {
+                  await call('u' + i, 'PUT', '/v1/me/likes/listed', { reaction: i % 10 === 3 ? '❤️' : '👍' });
+                }""");
+        openAs("al", "<title>Likers</title><main><liker-list post=listed></liker-list></main>");
+        awaitTexts("[part~=filter]", "All 25|👍 22|❤️ 3");
+        awaitValue("all('[part=liker]').length", 20L);
+        browser.assertAccessible("likers");
+
+        press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER);
+        awaitValue("all('[part=liker]').length + focused().textContent", "25u30👍");
+        browser.script("all('[part~=filter]')[0].focus()");
+        press(Keys.TAB, Keys.TAB, Keys.SPACE);
+        awaitTexts("[part=liker]", "u13❤️|u23❤️|u33❤️");
+        awaitValue("focused().ariaLabel + focused().ariaPressed", "❤️, 3 peopletrue");
+
+        browser.script("return call('u10', 'PUT', '/v1/me/likes/listed', { reaction: '❤️' })");
+        awaitTexts("[part=liker]", "u10❤️|u13❤️|u23❤️|u33❤️");
     }
 
     @Test
@@ -236,7 +259,8 @@ class CommentsPageTest {
                 "<!doctype html><link rel=icon href=data:,><script type=module src=" + us()
                         + "/likewise.js></script><comment-list post=long sort=old></comment-list>"));
 
-        awaitTexts("[part=title], [part=hint]:has(slot)", "23 comments|Sign in to write a comment.");
+        awaitTexts(
+                "[part=title], [part=hint]:has(slot)", "23 comments|Only people with an account can write comments.");
         awaitValue(
                 "all('[part=name], [part=text]').slice(0, 2).map((e) => e.textContent)",
                 List.of("<b>eve</b>", HOSTILE));
@@ -372,17 +396,22 @@ class CommentsPageTest {
         click("all('[part~=reaction]', 'one-like-button')[0]");
 
         browser.awaitTrue(
-                "texts('[part=name], [part=badge], [part=text]', 'two-comment-list').includes('ana|Author|Good morning')");
+                "texts('[part=name], [part=badge], [part=text]', 'two-comment-list').includes('Ana Silva|Author|Good morning')");
         awaitValue("texts('[part~=reaction]', 'two-like-button')", "👍1");
         awaitValue("document.querySelector('#two select').value", "eu");
         click("all('[part~=reply]', 'two-comment-list')[0]");
         send("And to you");
         awaitValue("texts('[part=replies] > button', 'one-comment-list')", "Show 1 reply");
+        browser.click("#one summary");
+        awaitValue("texts('[part=liker]', 'one-liker-list')", "Ana Silva👍");
         assertFitsAPhoneAndHasNames();
 
         browser.click("#two input");
         press(Keys.END, Keys.BACK_SPACE, Keys.BACK_SPACE, Keys.BACK_SPACE, Keys.ENTER);
         awaitValue("texts('[part=hint]:has(slot), textarea', 'two-comment-list')", "Sign in to write a comment.");
+        browser.assertAccessible("example");
+        clickButton("Sign in to write a comment.");
+        awaitValue("focused().name", "user");
     }
 
     @Test

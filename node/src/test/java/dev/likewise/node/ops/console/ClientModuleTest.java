@@ -130,6 +130,16 @@ class ClientModuleTest {
         return testsOf("comments");
     }
 
+    @TestFactory
+    Stream<DynamicTest> thePageSuppliesProfilesAndTheSignIn() {
+        return testsOf("accounts");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> likersAreListedAndFiltered() {
+        return testsOf("likers");
+    }
+
     @Test
     void eachModuleOfThePackageIsServed() throws IOException {
         Path folder = Path.of(System.getProperty("likewise.root"), "clients", "web", "likewise");

@@ -1,0 +1,124 @@
+// What the page knows about its accounts and the nodes do not: the options `profiles` and `signIn`.
+
+import { BATCH_WINDOW_MS } from './protocol.js';
+import { h, internalsOf } from './shared.js';
+
+const BATCH_MAX = 100; // users in one call of the page's function
+const RETRY_MS = 30_000; // how long after a failed call its users are not requested again
+const UNKNOWN = Object.freeze({ name: null, avatar: null });
+
+/** Removes the characters that would break a line, or reverse the text after a name. */
+const plain = (name) => name.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, '').trim();
+
+function profileIn(found, user) {
+  const { name, avatar } = (found instanceof Map ? found.get(user) : Object.hasOwn(found, user) && found[user]) || {};
+  return { name: (typeof name === 'string' && plain(name)) || null, avatar: avatar ? `${avatar}` : null };
+}
+
+/** The names and avatars of users, which are requested in batches and kept as long as the client. */
+class Profiles {
+  #options;
+  #entries = new Map(); // by user: {profile, settled, retryAt}
+  #batch = null; // {users, settled}, while it still accepts users
+  #listeners = new Set();
+
+  constructor(options) {
+    this.#options = options;
+  }
+
+  /** Whether the page supplies profiles. If so, elements reserve room for them, so that nothing moves when they arrive. */
+  get isEnabled() {
+    return Boolean(this.#options.profiles);
+  }
+
+  /** Returns what is known about a user now, and requests the profile if necessary. */
+  get(user) {
+    return this.#entryOf(user).profile;
+  }
+
+  /** Resolves to a user's profile once the page has responded or failed. */
+  async load(user) {
+    const entry = this.#entryOf(user);
+    await entry.settled;
+    return entry.profile;
+  }
+
+  /** Calls the listener whenever profiles have arrived, until the returned function is called. */
+  watch(listener) {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  #entryOf(user) {
+    if (!this.isEnabled) return { profile: UNKNOWN };
+    if (this.#entries.get(user)?.retryAt > this.#options.now()) return this.#entries.get(user);
+    if (!this.#batch || this.#batch.users.length === BATCH_MAX) {
+      const users = [];
+      const due = new Promise((resolve) => this.#options.setTimeout(resolve, BATCH_WINDOW_MS));
+      this.#batch = { users, settled: due.then(() => this.#request(users)) };
+    }
+    this.#batch.users.push(user);
+    this.#entries.set(user, { profile: UNKNOWN, settled: this.#batch.settled, retryAt: Infinity });
+    return this.#entries.get(user);
+  }
+
+  async #request(users) {
+    if (this.#batch?.users === users) this.#batch = null;
+    try {
+      const found = await this.#options.profiles([...users]);
+      if (Array.isArray(found) || typeof found !== 'object') throw new TypeError('expected an object or a Map by user id');
+      for (const user of users) this.#entries.get(user).profile = profileIn(found, user);
+    } catch (e) {
+      console.warn('likewise: the option `profiles` failed, so ids are shown instead of names', e);
+      for (const user of users) this.#entries.get(user).retryAt = this.#options.now() + RETRY_MS;
+      return;
+    }
+    for (const listener of this.#listeners) queueMicrotask(listener); // one that throws does not stop the others
+  }
+}
+
+const profilesByClient = new WeakMap();
+
+/** Returns the profiles that all elements of a client share. */
+export function profilesOf(client) {
+  if (!profilesByClient.has(client)) profilesByClient.set(client, new Profiles(internalsOf(client).options()));
+  return profilesByClient.get(client);
+}
+
+/** Fills an element of fixed size with a user's image, or with an initial if there is none or it fails to load. */
+export function showAvatar(element, user, { name, avatar }) {
+  element.dataset.initial = [...name ?? user][0].toUpperCase();
+  if (!avatar || element.dataset.src === avatar) return;
+  element.dataset.src = avatar;
+  element.replaceChildren(h('img', { alt: '', loading: 'lazy', src: avatar, onerror: ({ target }) => target.remove() }));
+}
+
+/**
+ * Creates the link or the button that leads to the page's sign-in, or returns null if there is none. With `keepsPage`,
+ * a link opens a new tab, because leaving the page would lose a draft.
+ */
+export function signInControl(client, text, { keepsPage = false } = {}) {
+  const internals = internalsOf(client);
+  const { signIn } = internals.options();
+  if (!signIn) return null;
+  if (typeof signIn !== 'function') return h('a', { part: 'sign-in', href: signIn, ...(keepsPage && { target: '_blank' }) }, text);
+  const onclick = async () => {
+    await signIn();
+    internals.reload();
+  };
+  return h('button', { part: 'sign-in', type: 'button', onclick }, text);
+}
+
+/** Gives a like button its names and its way to the sign-in, until the returned function is called. */
+export function attach(element, post, client, options, setNames) {
+  const profiles = profilesOf(client);
+  const showNames = () => setNames((user) => profiles.get(user).name);
+  showNames();
+  const control = signInControl(client, options.signInLabel ?? 'Sign in');
+  const offer = ({ error }) => {
+    if (error?.status !== 401) control?.remove();
+    else if (control && !control.parentNode) element.shadowRoot.append(control);
+  };
+  const stops = [profiles.watch(showNames), client.watch(post, offer), () => control?.remove()];
+  return () => stops.forEach((stop) => stop());
+}

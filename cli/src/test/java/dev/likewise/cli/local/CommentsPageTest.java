@@ -422,6 +422,8 @@ class CommentsPageTest {
             assertThat(CommandRun.of("fault", "us", "--partition", "--admin", admin)
                             .exitCode())
                     .isZero();
+            // The buttons move down when the headline becomes longer.
+            browser.awaitText(".sentence", "Regions us and eu are partitioned");
             browser.click(".talk input");
             press("<b>only here</b>", Keys.ENTER);
             clickButton("❤️");

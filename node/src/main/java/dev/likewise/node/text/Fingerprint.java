@@ -37,15 +37,18 @@ public final class Fingerprint {
     /** Only the beginning counts, because long texts in one language share most of their features. */
     private static final int LETTERS_MAX = 500;
 
+    /** A text is folded in pieces, because normalization is quadratic in the length of a run of combining marks. */
+    private static final int FOLDED_CHARS = 256;
+
     private static final SimilarityHashPolicy SIM_HASH = SimilarityHashing.fastSimHash(BITS);
     private static final Hasher64 HASH = Hashing.komihash5_0();
     private static final Normalizer2 FOLD = Normalizer2.getNFKCCasefoldInstance();
     private static final SpoofChecker LOOK_ALIKES = new SpoofChecker.Builder().build();
     private static final UnicodeSet LETTERS = new UnicodeSet("[[:L:][:M:]-[:Inherited:]]").freeze();
 
-    /** A host name in group 1, and what follows it. The bounds keep the search linear. */
+    /** A host name in group 1, and what follows it. Starting only at the beginning of a word keeps the search fast. */
     private static final Pattern LINK =
-            Pattern.compile("(?:https?://)?(?:www\\.)?((?:[a-z0-9-]{1,63}\\.){1,4}[a-z]{2,24})(?:/[!-~]*)?");
+            Pattern.compile("(?<![a-z0-9-])(?:https?://)?(?:www\\.)?((?:[a-z0-9-]++\\.){1,4}[a-z]{2,24})(?:/[!-~]*)?");
 
     /** A price, a phone number, or a messenger's id such as {@code vx8801}. */
     private static final Pattern PRICE_OR_CONTACT = Pattern.compile("\\p{Sc}|\\p{Nd}(?:[ -]?\\p{Nd}){5}|[a-z_]\\d{3}");
@@ -64,18 +67,14 @@ public final class Fingerprint {
 
     /** Returns the fingerprint of a text, or empty if it has hardly any letters. */
     public static Optional<Fingerprint> of(String text) {
-        // One character at a time, because normalization is quadratic in the length of a run of combining marks.
         StringBuilder folded = new StringBuilder();
-        text.codePoints().forEach(c -> folded.append(FOLD.normalize(Character.toString(c))));
+        for (int from = 0; from < text.length(); from += FOLDED_CHARS) {
+            folded.append(FOLD.normalize(text.substring(from, Math.min(text.length(), from + FOLDED_CHARS))));
+        }
         Matcher links = LINK.matcher(folded);
         String link = links.find() ? links.group() : "";
-        int[] letters = links.replaceAll("$1")
-                .codePoints()
-                .filter(LETTERS::contains)
-                .limit(LETTERS_MAX)
-                .flatMap(c -> LOOK_ALIKES.getSkeleton(Character.toString(c)).codePoints())
-                .filter(LETTERS::contains)
-                .toArray();
+        int[] written = lettersIn(links.replaceAll("$1"));
+        int[] letters = lettersIn(LOOK_ALIKES.getSkeleton(new String(written, 0, written.length)));
 
         Set<Long> features = new HashSet<>();
         int length = 0;
@@ -96,6 +95,10 @@ public final class Fingerprint {
                 !link.isEmpty() || PRICE_OR_CONTACT.matcher(folded).find();
         return Optional.of(
                 new Fingerprint(simHash, length, isCommercial, link.isEmpty() ? 0 : HASH.hashCharsToLong(link)));
+    }
+
+    private static int[] lettersIn(String text) {
+        return text.codePoints().filter(LETTERS::contains).limit(LETTERS_MAX).toArray();
     }
 
     private static int weight(int letter) {

@@ -10,6 +10,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.json.Json;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,6 +23,17 @@ import java.util.Optional;
  */
 @JsonInclude(NON_ABSENT)
 public record Ban(@JsonSetter(nulls = Nulls.AS_EMPTY) Optional<Instant> until) {
+    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59.999Z");
+
+    /** @throws ServiceException 400 if the end has a year that RFC 3339 cannot express */
+    public Ban {
+        if (until.filter(end -> end.isAfter(LATEST) || end.isBefore(Instant.EPOCH))
+                .isPresent()) {
+            throw ServiceException.field(
+                    "until", "until: out of range (expected: a time up to the year 9999, or none)");
+        }
+    }
+
     /** Returns the key of the register that holds a user's ban. */
     public static RegisterKey key(String user) {
         return new RegisterKey(new Subject(Relation.BAN, user), Relation.FLAG);

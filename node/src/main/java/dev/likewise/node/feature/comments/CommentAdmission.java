@@ -36,8 +36,9 @@ import java.util.function.Supplier;
 final class CommentAdmission {
     private static final int KILOBYTE = 1_000;
 
-    private static final DateTimeFormatter BAN_END =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter BAN_END = DateTimeFormatter.ofPattern(
+                    "d MMMM uuuu, HH:mm 'UTC'", Locale.ENGLISH)
+            .withZone(ZoneOffset.UTC);
 
     private final RegisterReader reader;
     private final Clock clock;

@@ -140,9 +140,12 @@ class SpamTest extends SingleNodeFixture {
     @Test
     void banEndsByItself() {
         Map<String, String> distant = Map.of("until", "2100-01-02T03:04:05Z");
+        moderator
+                .call("PUT", BANS + "/" + name, Map.of("until", Instant.MAX.toString()))
+                .isProblem(400, "bad-request");
         moderator.call("PUT", BANS + "/" + name, distant).is(200);
         assertThat(spammer.tryComment(post, "text").is(403).get("detail").asText())
-                .isEqualTo("You are banned from comments until 2100-01-02 03:04 UTC.");
+                .isEqualTo("You are banned from comments until 2 January 2100, 03:04 UTC.");
 
         eventually(() -> moderator
                 .call(

@@ -1,9 +1,6 @@
 package dev.likewise.crdt;
 
 import dev.likewise.crdt.CountingRule.RegisterMutator;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -39,7 +36,6 @@ public record Comment(
 
     private static final long ADDED = 1;
     private static final long EDITED = 2;
-    private static final int VERSION_BYTES = 16;
 
     /** A bit in the flags that end the body. The flags are omitted if none is set. */
     private static final long LOCKED = 1;
@@ -160,12 +156,7 @@ public record Comment(
      * refer to different text in different regions. A shorter hash would let an author prepare a collision.
      */
     public static String versionOf(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(Ids.utf8(text)), 0, VERSION_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime provides SHA-256", e);
-        }
+        return Ids.hash(text);
     }
 
     /**

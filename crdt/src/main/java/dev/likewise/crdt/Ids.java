@@ -1,7 +1,10 @@
 package dev.likewise.crdt;
 
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
@@ -96,6 +99,23 @@ public final class Ids {
     /** The UTF-8 bytes of an id. */
     public static byte[] utf8(String id) {
         return id.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Returns the prefix, a hyphen and the id's {@link #hash}, for reports and proofs that must not contain personal
+     * data. The hash is not keyed, so it can confirm a guess of the id.
+     */
+    public static String pseudonym(String prefix, String id) {
+        return prefix + "-" + hash(id);
+    }
+
+    /** Returns the first 128 bits of a text's SHA-256, in hexadecimal. */
+    static String hash(String text) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(utf8(text)), 0, 16);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime provides SHA-256", e);
+        }
     }
 
     private static int compareUtf8(String a, String b) {

@@ -46,6 +46,11 @@ public record Subject(Relation relation, String id) implements Comparable<Subjec
         return new Subject(Relation.COMMENT_LIKE, comment);
     }
 
+    /** The subject for the proofs of completed erasures. The other subjects of its relation hold the open requests. */
+    public static Subject erasureProofs() {
+        return new Subject(Relation.ERASURE, "proofs");
+    }
+
     /**
      * Decodes a subject from the id of its relation and its {@link #qualifiedId}.
      *

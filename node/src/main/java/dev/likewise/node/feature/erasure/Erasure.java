@@ -11,7 +11,6 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Reads;
-import dev.likewise.node.security.Pseudonyms;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
  */
 public record Erasure(Kind kind, String id) {
     /** The subject whose elements are the proofs. A proof's timestamp is the time at which its request completed. */
-    public static final Subject PROOFS = new Subject(Relation.ERASURE, "proofs");
+    public static final Subject PROOFS = Subject.erasureProofs();
 
     /** The syntax of a proof. */
     public static final Pattern PROOF = Pattern.compile("(user|post)-[0-9a-f]{32}");
@@ -70,7 +69,7 @@ public record Erasure(Kind kind, String id) {
 
     /** Returns the kind, a hyphen, and the first 128 bits of the id's SHA-256. A proof can confirm a guessed id. */
     public String proof() {
-        return Pseudonyms.of(kind.label(), id);
+        return Ids.pseudonym(kind.label(), id);
     }
 
     /** Returns the key of a proof. */

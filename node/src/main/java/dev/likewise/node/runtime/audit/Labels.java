@@ -1,10 +1,10 @@
 package dev.likewise.node.runtime.audit;
 
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.security.Pseudonyms;
 
 /** The words of a finding. A report is pasted into tickets, so it must not tell who wrote, blocked or reported. */
 final class Labels {
@@ -26,7 +26,7 @@ final class Labels {
     }
 
     private static String hash(String user) {
-        return Pseudonyms.of("user", user);
+        return Ids.pseudonym("user", user);
     }
 
     /** Describes what the counter entries of one kind count; empty for plain likes. */

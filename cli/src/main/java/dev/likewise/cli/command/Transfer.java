@@ -263,6 +263,7 @@ final class Transfer {
         private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
         private List<Dump.Entry> batch = new ArrayList<>();
         private int batchBytes;
+        private boolean followsErasure;
         private long done;
         private long loggedNanos = time.nanos();
 
@@ -275,9 +276,12 @@ final class Transfer {
             try {
                 source.accept(entry -> {
                     int bytes = entry.line().bytesMax();
-                    if (batchBytes + bytes > BATCH_BYTES_MAX) {
+                    boolean isErasure = entry.line().relation() == Relation.ERASURE;
+                    // A proof applies only to later batches.
+                    if (batchBytes + bytes > BATCH_BYTES_MAX || (followsErasure && !isErasure)) {
                         flush();
                     }
+                    followsErasure = isErasure;
                     batchBytes += bytes;
                     batch.add(entry);
                     if (batch.size() == BATCH_LINES) {

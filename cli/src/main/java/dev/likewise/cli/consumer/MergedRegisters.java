@@ -5,6 +5,7 @@ import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 public final class MergedRegisters implements AutoCloseable {
     // The first byte of a key.
-    /** relation, subject, 0, element → the winning change. */
+    /** phase, relation, subject, 0, element → the winning change. */
     private static final byte REGISTERS = 'r';
     /** The id of a comment → relation, subject. Lines about a comment need its post, which may be in another shard. */
     private static final byte LOCATIONS = 'p';
@@ -38,7 +39,10 @@ public final class MergedRegisters implements AutoCloseable {
         RegisterChange change = line.change();
         RegisterKey register = change.key();
         Subject subject = register.subject();
-        byte[] key = key(REGISTERS, subject.relation().id(), subject.qualifiedId() + '\0' + register.element());
+        byte[] key = key(
+                REGISTERS,
+                phase(subject),
+                (char) subject.relation().id() + subject.qualifiedId() + '\0' + register.element());
         Optional<byte[]> held = store.get(key);
         if (held.isEmpty() || change.winsOver(parse(held.get()))) {
             store.put(key, Ids.utf8(line.json()));
@@ -50,6 +54,17 @@ public final class MergedRegisters implements AutoCloseable {
                 store.delete(key(LOCATIONS, 0, register.element()));
             }
         }
+    }
+
+    /**
+     * Puts what protects data before that data. Erasures come first, because shards are read independently, so that an
+     * erasure can be among the changes although some of its removals are not. Settings such as hidden counts follow.
+     */
+    private static int phase(Subject subject) {
+        if (subject.relation() == Relation.ERASURE) {
+            return 0;
+        }
+        return subject.relation().access() == Relation.Access.AUTHORIZED && !DumpLine.involvesComments(subject) ? 1 : 2;
     }
 
     /** Writes a line for each register that is present. */
@@ -68,11 +83,11 @@ public final class MergedRegisters implements AutoCloseable {
                         new String(location, 2, location.length - 2, StandardCharsets.UTF_8)));
     }
 
-    private static byte[] key(byte table, int relation, String text) {
+    private static byte[] key(byte table, int group, String text) {
         byte[] bytes = Ids.utf8(text);
         return ByteBuffer.allocate(2 + bytes.length)
                 .put(table)
-                .put((byte) relation)
+                .put((byte) group)
                 .put(bytes)
                 .array();
     }

@@ -22,6 +22,9 @@ public record RegisterChange(
         HybridTimestamp since,
         Stamp version,
         Context context) {
+    /** The first line of the file in which {@code likewise-kafka dump} passes changes to {@code likewise import}. */
+    public static final String KAFKA_DUMP_HEADER = "{\"format\":\"likewise-kafka-dump\"}";
+
     /**
      * A register's {@link Body} in readable form.
      *

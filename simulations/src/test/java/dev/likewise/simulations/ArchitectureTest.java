@@ -214,6 +214,8 @@ class ArchitectureTest {
             .resideOutsideOfPackage("dev.likewise.node.runtime.store..")
             .and()
             .resideOutsideOfPackage("dev.likewise.cli.consumer..")
+            .and()
+            .doNotHaveFullyQualifiedName("dev.likewise.kafka.streams.RegisterDump")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.rocksdb..");

@@ -14,6 +14,7 @@ import dev.likewise.cli.consumer.archive.Rebuild;
 import dev.likewise.cli.dump.Columns;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.dump.Dump;
+import dev.likewise.cli.dump.KafkaDump;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -58,8 +59,8 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Adds likes with their dates, and base counts, from CSV, TSV, NDJSON or redis-cli output, optionally"
-                    + " gzipped. Also rebuilds a cluster from what 'likewise archive' has written. Newer"
-                    + " taps are kept. To resume after an interruption, run it again.",
+                    + " gzipped. Also rebuilds a cluster from what 'likewise archive' or 'likewise-kafka dump' has"
+                    + " written. Newer taps are kept. To resume after an interruption, run it again.",
             "The whole file is checked first. Nothing is written if a column is not understood or a line is rejected.",
             "The lines are sent to the first --admin. With one --admin for each region, the command then waits for the"
                     + " regions (--timeout, default: 2m without progress) and compares every line in each. Exits with status 1"
@@ -137,6 +138,9 @@ public final class ImportCommand extends ClientCommand {
     private long rejectedSeen;
     private long malformedInArchive;
 
+    /** Whether the input is an archive or a dump of Kafka, which hold registers instead of rows with columns. */
+    private boolean isRebuild;
+
     @Override
     protected int run(Output output) {
         if (dryRun && check) {
@@ -166,13 +170,18 @@ public final class ImportCommand extends ClientCommand {
             nodes.get(0).parts().forEach(part -> output.target(NodeNames.describe(part.node())));
             Relation relation = declaredRelation(nodes.get(0));
             Path source = copied ? directory.resolve("lines") : file;
-            if (archived) {
-                made = rebuild(source, nodes.get(0), output);
-            } else if (copied) {
+            if (copied && !archived) {
                 copyInput(source);
             }
-            // The nodes validate the dates of an archive, because the clocks of its cluster may have been ahead.
-            Dump.Options options = dumpOptions.resolve(made, archived ? Long.MAX_VALUE : latestMicros(), relation);
+            isRebuild = archived || KafkaDump.isOne(source);
+            if (isRebuild) {
+                rejectUnless(false, "with a dump of Kafka", "--relation");
+                Path dump = directory.resolve("rebuilt");
+                made = rebuild(source, dump, nodes.get(0), output);
+                source = dump;
+            }
+            // The nodes validate the dates of a rebuild, because the clocks of its cluster may have been ahead.
+            Dump.Options options = dumpOptions.resolve(made, isRebuild ? Long.MAX_VALUE : latestMicros(), relation);
             try (Dump dump = open(source, options, directory, output)) {
                 describe(dump, options.dumpedMicros(), output);
                 return transfer(dump, options.dumpedMicros(), nodes, names, output);
@@ -225,33 +234,36 @@ public final class ImportCommand extends ClientCommand {
         }
     }
 
-    /**
-     * Converts an archive to a dump and returns its time, so that a damaged archive fails before anything is written.
-     */
-    private Instant rebuild(Path dump, CellNodes target, Output output) throws IOException {
-        Optional<Instant> limit = Optional.ofNullable(until)
-                .map(date -> Instant.EPOCH.plus(dumpOptions.micros("--until", date), ChronoUnit.MICROS));
+    /** Converts registers to a dump and returns its time, so that damaged input fails before anything is written. */
+    private Instant rebuild(Path source, Path dump, CellNodes target, Output output) throws IOException {
         try (MergedRegisters registers = MergedRegisters.in(dump.resolveSibling("registers"));
                 Writer out = new BufferedWriter(new OutputStreamWriter(
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
-            Instant last = new Rebuild(
-                            registers,
-                            cursor -> requireOwnOrEmpty(target.parts().get(0), cursor))
-                    .read(
-                            archive.open("archive", input, trust(), shell.environment()),
-                            limit,
-                            output::note,
-                            output::progress);
+            Instant last = ArchiveOptions.isArchive(input)
+                    ? readArchive(registers, target, output)
+                    : KafkaDump.read(source, registers::merge);
             DumpConverter lines =
                     new DumpConverter(line -> out.append(line.toFileJson()).append('\n'));
             registers.writeTo(lines);
             malformedInArchive = lines.skipped();
             if (malformedInArchive > 0) {
-                output.warning("the archive has " + Text.count(malformedInArchive, "malformed row"));
+                output.warning((ArchiveOptions.isArchive(input) ? "the archive has " : "the dump has ")
+                        + Text.count(malformedInArchive, "malformed row"));
             }
-            // The archiver's clock may be ahead.
+            // The source's clock may be ahead.
             return Collections.min(List.of(last, Instant.now()));
         }
+    }
+
+    private Instant readArchive(MergedRegisters registers, CellNodes target, Output output) {
+        Optional<Instant> limit = Optional.ofNullable(until)
+                .map(date -> Instant.EPOCH.plus(dumpOptions.micros("--until", date), ChronoUnit.MICROS));
+        return new Rebuild(registers, cursor -> requireOwnOrEmpty(target.parts().get(0), cursor))
+                .read(
+                        archive.open("archive", input, trust(), shell.environment()),
+                        limit,
+                        output::note,
+                        output::progress);
     }
 
     private void requireOwnOrEmpty(CellNodes.Part target, String cursor) {
@@ -322,8 +334,10 @@ public final class ImportCommand extends ClientCommand {
         dump.findings().warnings().forEach(warning -> output.warning("warning: " + warning));
         boolean archived = ArchiveOptions.isArchive(input);
         output.note("read " + Text.count(contents.lines(), "line")
-                + (archived ? " from the archive" : " as " + contents.format()));
-        if (!archived && !dryRun) {
+                + (archived
+                        ? " from the archive"
+                        : isRebuild ? " from the dump of Kafka" : " as " + contents.format()));
+        if (!isRebuild && !dryRun) {
             output.note(Text.printable(dump.columns().uses().entrySet().stream()
                     .map(use -> use.getKey() + (use.getKey().equals(use.getValue()) ? "" : " (" + use.getValue() + ")"))
                     .collect(Collectors.joining(", ", "columns: ", ""))));
@@ -391,7 +405,7 @@ public final class ImportCommand extends ClientCommand {
         if (output.isJson()) {
             output.json(report.json(problems.isEmpty()));
         } else {
-            if (dryRun && !ArchiveOptions.isArchive(input)) {
+            if (dryRun && !isRebuild) {
                 output.table(dump.columns().table());
                 output.line("");
                 if (!dump.contents().samples().isEmpty()) {
@@ -399,7 +413,7 @@ public final class ImportCommand extends ClientCommand {
                     output.line("");
                 }
             }
-            output.table(report.table(dryRun, !ArchiveOptions.isArchive(input)));
+            output.table(report.table(dryRun, !isRebuild));
             output.verdict(problems.isEmpty(), verdict(report, problems));
         }
         return problems.isEmpty() ? ExitCode.OK : ExitCode.NO;

@@ -7,20 +7,24 @@ import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -270,6 +274,49 @@ class ImportSafetyTest {
         forum.ok("import", ndjson, "--check", "--strict");
         assertThat(forum.run("export", "--json", "--escape-formulas").exitCode())
                 .isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void aDumpOfKafkaRestoresNoLikeThatItsOwnErasuresCover() throws IOException {
+        String like = "\"post\":\"" + post + "\",\"liked\":true,\"user\":\"%s\"";
+        String erasure = "\"relation_id\":5,\"present\":true,\"subject\":\"%s\",\"element\":\"%s\"";
+        String file = kafkaDump(
+                feedLine(like.formatted("innocent"), 1),
+                feedLine(like.formatted("erased"), 1),
+                feedLine(like.formatted("erasing"), 1),
+                feedLine(like.formatted("returned"), 3),
+                feedLine(erasure.formatted("proofs", Ids.pseudonym("user", "erased")), 2),
+                feedLine(erasure.formatted("proofs", Ids.pseudonym("user", "returned")), 2),
+                feedLine(erasure.formatted("user", "erasing"), 2));
+
+        assertThat(forum.ok("import", file).out()).containsPattern("erased user or post +2");
+        assertThat(likers()).containsExactly("innocent", "returned");
+    }
+
+    @Test
+    void aDamagedDumpOfKafkaImportsNothing() throws IOException {
+        String like = feedLine("\"post\":\"" + post + "\",\"liked\":true,\"user\":\"ann\"", 1);
+        assertThat(forum.run("import", kafkaDump(like, "{}")).err()).contains("line 3 is damaged");
+
+        Path file = Path.of(kafkaDump(like));
+        byte[] whole = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(whole, whole.length - 4));
+        assertThat(forum.run("import", file.toString()).err()).contains("truncated");
+        assertThat(likers()).isEmpty();
+    }
+
+    private static String feedLine(String fields, int day) {
+        long micros = Instant.parse("2020-01-0" + day + "T00:00:00Z").toEpochMilli() * 1_000;
+        return "{%s,\"date_us\":%d,\"version\":\"%s@us/us-1/1\",\"region\":\"us\",\"shard\":0}"
+                .formatted(fields, micros, HybridTimestamp.ofMicros(micros));
+    }
+
+    private String kafkaDump(String... lines) throws IOException {
+        Path file = dir.resolve(post + ".gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+            out.write(Ids.utf8(RegisterChange.KAFKA_DUMP_HEADER + "\n" + String.join("\n", lines) + "\n"));
+        }
+        return file.toString();
     }
 
     private List<String> likers() {

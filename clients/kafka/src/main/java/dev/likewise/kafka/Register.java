@@ -21,10 +21,10 @@ import java.util.stream.Stream;
  * @param subject a {@link Subject#qualifiedId}
  * @param weight 0 for a tombstone, the number of likes for a base count, and otherwise 1
  * @param kind the reaction of a like, or the status of a comment
- * @param author the author of a comment; otherwise {@code null}
- * @param value the fields of a comment, as in the change feed; otherwise {@code null}
+ * @param author the author of a comment or a reported text; otherwise {@code null}
+ * @param value the fields of its body, as in the change feed; {@code null} if it has none
  * @param context the post and the authors that it refers to, as the node knew them
- * @param sinceMillis when the register became present, since the Unix epoch
+ * @param sinceMicros when the register became present, since the Unix epoch
  */
 public record Register(
         int relation,
@@ -36,7 +36,7 @@ public record Register(
         String author,
         ObjectNode value,
         Context context,
-        long sinceMillis,
+        long sinceMicros,
         String version,
         int shard) {
     /** Orders the versions of one register as the nodes do. The greater one wins. */
@@ -50,6 +50,10 @@ public record Register(
     /** Returns a string that is the same for all versions of this register. No id contains a tab. */
     public String id() {
         return relation + "\t" + subject + "\t" + element;
+    }
+
+    public long sinceMillis() {
+        return sinceMicros / 1_000;
     }
 
     public RegisterKey key() {
@@ -78,12 +82,12 @@ public record Register(
 
     /** Returns a tombstone with the same version. */
     public Register removed() {
-        return new Register(relation, subject, element, 0, 0, rank, null, null, context, sinceMillis, version, shard);
+        return new Register(relation, subject, element, 0, 0, rank, null, null, context, sinceMicros, version, shard);
     }
 
     public Register withContext(Context other) {
         return new Register(
-                relation, subject, element, weight, kind, rank, author, value, other, sinceMillis, version, shard);
+                relation, subject, element, weight, kind, rank, author, value, other, sinceMicros, version, shard);
     }
 
     /** Throws a {@link RuntimeException} unless a node could have written this register. */
@@ -100,11 +104,13 @@ public record Register(
                 .filter(id -> !id.isEmpty())
                 .forEach(id -> Ids.check("context", id));
         Stamp.parse(version);
-        if (comment().isEmpty() && value != null) {
-            throw new IllegalArgumentException("value: unexpected (expected: only in a comment)");
+        boolean hasBody =
+                comment().isPresent() || (weight > 0 && Relation.of(relation).payload() == Relation.Payload.BODY);
+        if (!hasBody && value != null) {
+            throw new IllegalArgumentException("value: unexpected (expected: only in a register with a body)");
         }
-        if (weight < 0 || (weight > 1 && !key.isBase()) || shard < 0 || sinceMillis < 0) {
-            throw new IllegalArgumentException("weight, shard or since_millis: out of range");
+        if (weight < 0 || (weight > 1 && !key.isBase()) || shard < 0 || sinceMicros < 0) {
+            throw new IllegalArgumentException("weight, shard or since_micros: out of range");
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.kafka.command;
 
 import dev.likewise.kafka.CommonSettings;
 import dev.likewise.kafka.connect.LikewiseSourceConnector;
+import dev.likewise.kafka.streams.RegisterDump;
 import dev.likewise.kafka.streams.StreamsApplication;
 import dev.likewise.kafka.streams.StreamsSettings;
 import java.io.IOException;
@@ -28,15 +29,18 @@ import org.apache.kafka.connect.util.FutureCallback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the Streams application, optionally with a Connect worker in the same process. */
+/** Runs the Streams application, optionally with a Connect worker in the same process, or dumps its state. */
 public final class Main {
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
     private static final String USAGE = """
             Usage: likewise-kafka streams|dev [FILE | NAME=VALUE]...
+                   likewise-kafka dump OUTPUT.gz [FILE | NAME=VALUE]...
 
               streams   Run one instance of the Kafka Streams application.
               dev       Also run a Kafka Connect worker with the connector, for evaluation.
                         Defaults: bootstrap.servers=127.0.0.1:9092 likewise.urls=http://127.0.0.1:8080
+              dump      Write the cluster's data from the topics to a file that 'likewise import'
+                        reads. Use the settings of the application, and keep it running.
 
             Settings come from properties files and arguments, and later ones win. They are
             listed in docs/reference/kafka.md. LIKEWISE_JAVA_OPTS adds options to the JVM.
@@ -47,19 +51,23 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs until it is terminated. Exits with status 2 for invalid settings, and with 1 after any other error. */
+    /** Exits with status 2 for invalid settings, and with 1 after any other error. */
     public static void main(String[] arguments) {
         List<String> words = List.of(arguments);
         if (words.contains("--help") || words.contains("-h")) {
             System.out.print(USAGE);
             return;
         }
-        if (words.isEmpty() || !Set.of("streams", "dev").contains(words.get(0))) {
+        if (words.isEmpty() || !Set.of("streams", "dev", "dump").contains(words.get(0))) {
             System.err.print(USAGE);
             System.exit(2);
         }
         Throwable failure;
         try {
+            if (words.get(0).equals("dump")) {
+                dump(words.subList(1, words.size()));
+                return;
+            }
             Map<String, String> settings = settings(words.subList(1, words.size()));
             failure = (words.get(0).equals("dev") ? startBoth(settings) : startStreams(settings)).awaitFailure();
         } catch (ExecutionException e) {
@@ -93,6 +101,14 @@ public final class Main {
             }
         }
         return new HashMap<>(Utils.propsToStringMap(settings));
+    }
+
+    private static void dump(List<String> arguments) throws InterruptedException {
+        if (arguments.isEmpty() || !arguments.get(0).endsWith(".gz")) {
+            throw new ConfigException("dump: name the output first (expected: a new file such as likes.ndjson.gz)");
+        }
+        StreamsSettings settings = new StreamsSettings(settings(arguments.subList(1, arguments.size())));
+        System.out.println(RegisterDump.write(settings, Path.of(arguments.get(0))));
     }
 
     private static StreamsApplication startStreams(Map<String, String> settings) throws InterruptedException {

@@ -1,6 +1,8 @@
 package dev.likewise.kafka.connect;
 
 import dev.likewise.client.Likewise;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.kafka.CommonSettings;
 import java.time.Duration;
@@ -19,8 +21,8 @@ final class ConnectorSettings extends CommonSettings {
     static final String TOKEN = "likewise.token";
     static final String SLICES = "likewise.slices";
     static final String INCLUDE = "likewise.include";
-    static final String RELATIONS = "relations";
-    static final String COMMENTS = "comments";
+    private static final String RELATIONS = "relations";
+    private static final String COMMENTS = "comments";
 
     // The connector adds these for its tasks, as lists with commas.
     static final String TASK_PARTITIONS = "task.feed.partitions";
@@ -57,7 +59,7 @@ final class ConnectorSettings extends CommonSettings {
                         List.of(RELATIONS, COMMENTS),
                         ConfigDef.ValidList.in(RELATIONS, COMMENTS),
                         Importance.MEDIUM,
-                        "What to copy besides likes. A change causes a new export.");
+                        "What to copy besides likes, settings and erasures. A change causes a new export.");
     }
 
     private static void checkUrls(String name, Object value) {
@@ -84,5 +86,20 @@ final class ConnectorSettings extends CommonSettings {
 
     SortedSet<String> included() {
         return new TreeSet<>(getList(INCLUDE));
+    }
+
+    /** Returns whether the connector copies a relation. It copies all that a rebuild of the cluster needs. */
+    boolean includes(Relation relation) {
+        if (relation.isNamed()) {
+            return getList(INCLUDE).contains(RELATIONS);
+        }
+        // A relation that only a newer node knows may also be about comments.
+        if (relation.subject() == IdType.COMMENT_ID
+                || relation.element() == IdType.COMMENT_ID
+                || relation.recordType().isEmpty()) {
+            return getList(INCLUDE).contains(COMMENTS);
+        }
+        // A sketch is only an estimate, yet each batch of views rewrites all its kilobytes.
+        return relation != Relation.VIEWERS;
     }
 }

@@ -9,7 +9,6 @@ import dev.likewise.client.RejectedException;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterChange.Content;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.kafka.FeedPartition;
 import dev.likewise.kafka.FeedRecord;
@@ -17,7 +16,6 @@ import dev.likewise.kafka.Json;
 import dev.likewise.kafka.Register;
 import dev.likewise.kafka.Topic;
 import dev.likewise.kafka.connect.FeedOffset.Phase;
-import dev.likewise.notifications.NotificationRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +47,6 @@ final class FeedReader {
     private final ConnectorSettings settings;
     private final FeedPartition partition;
     private final Map<String, String> offsetKey;
-    private final Set<String> included;
     private final String topic;
     private final int topicPartitions;
 
@@ -75,7 +72,6 @@ final class FeedReader {
                 .users(partition.users().toString())
                 .slice(partition.slice().index(), partition.slice().count());
         offsetKey = FeedOffset.key(settings, partition);
-        included = settings.included();
         topic = settings.topic(Topic.CHANGES);
         topicPartitions = settings.partitions();
     }
@@ -157,7 +153,7 @@ final class FeedReader {
         List<Addressed> records = new ArrayList<>();
         for (Change change : page.changes()) {
             Register register = register(change);
-            if (isIncluded(register.key().subject().relation())) {
+            if (settings.includes(register.key().subject().relation())) {
                 byte[] key = Ids.utf8(register.id());
                 records.add(new Addressed(
                         Utils.toPositive(Utils.murmur2(key)) % topicPartitions,
@@ -224,18 +220,6 @@ final class FeedReader {
         return result;
     }
 
-    private boolean isIncluded(Relation relation) {
-        if (relation.holdsComments() || relation == Relation.COMMENT_LIKE) {
-            return included.contains(ConnectorSettings.COMMENTS);
-        }
-        if (relation.isNamed()) {
-            return included.contains(ConnectorSettings.RELATIONS);
-        }
-        return relation == Relation.LIKE
-                || relation == Relation.AUTHOR
-                || NotificationRules.SETTINGS.contains(relation);
-    }
-
     private static Register register(Change line) {
         RegisterChange change = line.toRegister();
         Subject subject = change.key().subject();
@@ -250,7 +234,7 @@ final class FeedReader {
                 content.author().isEmpty() ? null : content.author(),
                 content.value().isEmpty() ? null : Json.read(Ids.utf8(content.value()), ObjectNode.class),
                 change.context(),
-                change.since().millis(),
+                change.since().micros(),
                 change.version().toString(),
                 change.shard());
     }

@@ -3,6 +3,7 @@ package dev.likewise.kafka.streams;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.likewise.crdt.RegisterChange.Context;
+import dev.likewise.crdt.Subject;
 import dev.likewise.kafka.FeedPartition;
 import dev.likewise.kafka.FeedRecord;
 import dev.likewise.kafka.Register;
@@ -40,19 +41,31 @@ final class MergeStage extends Stage<byte[]> {
 
     static final Duration SWEEP_STEP = Duration.ofMillis(500);
 
+    /** The store of the rows, whose changelog {@link RegisterDump} reads. */
+    static final String REGISTERS = "registers";
+
+    /** Precedes a {@link FeedPartition} in the key of a row without a register. It sorts after all register ids. */
+    static final String EXPORTED = "exported\t";
+
     private static final Logger LOG = LoggerFactory.getLogger(MergeStage.class);
     private static final Duration SWEEP_INTERVAL = Duration.ofDays(1);
     private static final int DEAD_LETTER_CHARS = 32_000;
-    private static final String REGISTERS = "registers";
     private static final String GENERATIONS = "generations";
     private static final String SWEEP = "sweep";
 
-    /** @param generation the latest one at the time when this version was last received */
+    /**
+     * @param register {@code null} in the rows under {@link #EXPORTED}, which record the latest complete exports. They
+     *     share the changelog with the registers, so that its reader can tell whether it has them all.
+     * @param generation the latest one at the time when this version was last received, or that of the export
+     */
     record Row(Register register, long generation, long receivedMillis) {}
 
     record CompletedExport(FeedPartition covered, long generation) {
         boolean lacks(Row row) {
-            return row.generation() < generation && covered.contains(row.register());
+            // A proof is permanent, even if one cell or a restored cluster does not have it.
+            return row.generation() < generation
+                    && covered.contains(row.register())
+                    && !row.register().key().subject().equals(Subject.erasureProofs());
         }
     }
 
@@ -120,6 +133,7 @@ final class MergeStage extends Stage<byte[]> {
                 List<CompletedExport> waiting = new ArrayList<>(sweep.waiting());
                 waiting.add(new CompletedExport(record.covered(), generationOf(record.export())));
                 save(new Sweep(sweep.from(), sweep.beganMillis(), sweep.applying(), waiting));
+                rows.put(EXPORTED + record.covered(), new Row(null, generationOf(record.export()), now()));
             }
             case HEARTBEAT -> {}
         }
@@ -160,7 +174,7 @@ final class MergeStage extends Stage<byte[]> {
             }
             sweep = new Sweep("", now(), sweep.waiting(), List.of());
         }
-        List<KeyValue<String, Row>> entries = take(rows.range(sweep.from(), null), SWEEP_ROWS);
+        List<KeyValue<String, Row>> entries = take(rows.range(sweep.from(), EXPORTED), SWEEP_ROWS);
         for (KeyValue<String, Row> entry : entries) {
             Row row = entry.value;
             Context context = row.register().context();

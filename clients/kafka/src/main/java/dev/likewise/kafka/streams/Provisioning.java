@@ -73,11 +73,15 @@ final class Provisioning {
             provisioning.checkTopics();
             provisioning.initializeOffsets();
         } catch (TimeoutException e) {
-            throw new KafkaException(
-                    "Kafka does not respond at " + kafka.getList(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG)
-                            + ": check bootstrap.servers, security.protocol and the brokers' advertised.listeners",
-                    e);
+            throw unreachable(kafka, e);
         }
+    }
+
+    static KafkaException unreachable(StreamsConfig kafka, TimeoutException cause) {
+        return new KafkaException(
+                "Kafka does not respond at " + kafka.getList(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG)
+                        + ": check bootstrap.servers, security.protocol and the brokers' advertised.listeners",
+                cause);
     }
 
     /** The clients would only time out. Once the internal topics exist, a broker that is down is no obstacle. */
@@ -222,7 +226,7 @@ final class Provisioning {
         }
     }
 
-    private static <T> T await(Future<T> response) throws InterruptedException {
+    static <T> T await(Future<T> response) throws InterruptedException {
         try {
             return response.get();
         } catch (ExecutionException e) {

@@ -48,9 +48,9 @@ record Transition(Register before, Register after, String cause) {
             out.accept(subject, new RegisterChanged(after));
         } else if (relation.holdsComments()) {
             publish(key, "comment", Topic.COMMENT_STATE, Topic.COMMENT_EVENTS, eventId, out);
-        } else if (relation != Relation.LIKE) {
+        } else if (relation.isNamed() || relation == Relation.COMMENT_LIKE) {
             publish(key, "relation", Topic.RELATION_STATE, Topic.RELATION_EVENTS, eventId, out);
-        } else {
+        } else if (relation == Relation.LIKE) {
             publish(key, key.isBase() ? "base_count" : "like", Topic.STATE, Topic.EVENTS, eventId, out);
             if (isToggled || (after.weight() > 0 && hour(before) != hour(after))) {
                 out.accept(subject, postDelta(key));

@@ -2,8 +2,10 @@ package dev.likewise.kafka.streams;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.likewise.client.Change;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
@@ -19,6 +21,8 @@ import dev.likewise.kafka.Readers;
 import dev.likewise.kafka.Register;
 import dev.likewise.kafka.Topic;
 import dev.likewise.testkit.Slow;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +41,9 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -57,6 +64,7 @@ class LikesTopologyTest {
             Map.of("likewise.notifications.enabled", "true", "likewise.notifications.first.milestone", "4"));
     private final Map<Topic, List<KeyValue<String, String>>> written = new EnumMap<>(Topic.class);
     private final Readers readers = new Readers(this::read);
+    private final List<KeyValue<byte[], byte[]>> changelog = new ArrayList<>();
     private TopologyTestDriver driver;
     private TestInputTopic<String, byte[]> input;
     private String export = "first";
@@ -97,7 +105,7 @@ class LikesTopologyTest {
                 null,
                 null,
                 relation == Relation.LIKE ? Context.ofLike("writer") : Context.NONE,
-                millis,
+                millis * 1_000,
                 HybridTimestamp.ofMicros(millis * 1_000) + "@us/us-1/1",
                 subject.hashCode() & 3);
     }
@@ -119,7 +127,7 @@ class LikesTopologyTest {
                 comment.author(),
                 JsonNodeFactory.instance.objectNode().put("text", comment.text()),
                 new Context("p", "writer", "", "", ""),
-                START.toEpochMilli(),
+                START.toEpochMilli() * 1_000,
                 at.version(),
                 0);
     }
@@ -241,7 +249,7 @@ class LikesTopologyTest {
                 "bob",
                 JsonNodeFactory.instance.objectNode().put("text", "Hi"),
                 new Context("p", "writer", "ann", "cy", ""),
-                at.sinceMillis(),
+                at.sinceMicros(),
                 at.version(),
                 0);
 
@@ -294,6 +302,72 @@ class LikesTopologyTest {
         assertThat(readers.fields(Topic.NOTIFICATIONS, "recipient", "text"))
                 .containsExactlyInAnyOrder(
                         "writer bob and ann liked your post", "writer Your post has reached 4 likes");
+    }
+
+    /** Returns the lines of a dump, each as its subject and element. */
+    private List<String> dump(Path file) throws Exception {
+        changelog.addAll(driver.createOutputTopic(
+                        "likes.streams-registers-changelog", new ByteArrayDeserializer(), new ByteArrayDeserializer())
+                .readKeyValuesToList());
+        RegisterDump.write(
+                records -> {
+                    changelog.forEach(
+                            record -> records.accept(new ConsumerRecord<>("", 0, 0, record.key, record.value)));
+                    return 1;
+                },
+                file);
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            return new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .skip(1)
+                    .map(line -> Change.parse(line).toRegister().key())
+                    .map(key -> key.subject().id() + " " + key.element())
+                    .toList();
+        }
+    }
+
+    @Test
+    void dumpNeedsAnExportOfEveryUserInEverySlice(@TempDir Path dir) throws Exception {
+        Path file = dir.resolve("likes.gz");
+        send(FeedRecord.Type.EXPORTED, like("p", "ann", 1));
+        for (String part : List.of(
+                "00000000-ffffffff:0/2", "80000000-ffffffff:1/2", "00000000-ffffffff:1/3", "00000000-7fffffff:1/2")) {
+            assertThatThrownBy(() -> dump(file)).hasMessageContaining("only a part of the cluster");
+            assertThat(dir).isEmptyDirectory();
+            export(part, FeedPartition.parse(part), like("p", "ann", 1));
+        }
+
+        assertThat(dump(file)).containsExactly("p ann");
+    }
+
+    @Test
+    void dumpOmitsRemovedAndRetractedRegistersBeforeAndAfterTheSweepButKeepsProofs(@TempDir Path dir) throws Exception {
+        export("first", ALL, like("p", "lost", 1), register(Relation.ERASURE, "proofs", "user-0", 1, 1));
+        export(
+                "second",
+                ALL,
+                like("p", "ann", 1),
+                like("p", "bob", 1),
+                register(Relation.HIDES_COUNT, "p", "yes", 1, 1));
+        send(FeedRecord.Type.CHANGED, like("p", "bob", 2).removed());
+
+        assertThat(dump(dir.resolve("before.gz"))).containsExactly("p ann", "p yes", "proofs user-0");
+        settle();
+        assertThat(dump(dir.resolve("after.gz"))).containsExactly("p ann", "p yes", "proofs user-0");
+        assertThat(readers.values(Topic.RELATION_EVENTS)).isEmpty();
+    }
+
+    @Test
+    void dumpHasAnErasureOfWhichOnlyTheRemovedRequestHasArrived(@TempDir Path dir) throws Exception {
+        export(
+                "first",
+                ALL,
+                register(Relation.ERASURE, "user", "ann", 1, 1),
+                register(Relation.ERASURE, "user", "cy", 1, 1));
+        send(FeedRecord.Type.CHANGED, register(Relation.ERASURE, "user", "cy", 0, 2));
+
+        assertThat(dump(dir.resolve("likes.gz")))
+                .containsExactly("user ann", "proofs user-3d30f595070e858a9573e432377bea27");
     }
 
     @Test

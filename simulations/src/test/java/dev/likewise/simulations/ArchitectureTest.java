@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -188,6 +189,7 @@ class ArchitectureTest {
                 || type.isArray()
                 || type.tryGetMethod("equals", Object.class).isPresent()
                 || type.isEnum()
+                || type.isEquivalentTo(ObjectNode.class)
                 || (type.getPackageName().matches("java.(lang|math|net|nio.file|time|util)")
                         && !type.isEquivalentTo(Runnable.class));
     }

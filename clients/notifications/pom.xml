@@ -11,7 +11,7 @@
 
   <artifactId>likewise-notifications</artifactId>
   <name>Likewise notifications</name>
-  <description>The rules that turn likes into notifications, shared by the notify command and the Kafka Streams application.</description>
+  <description>The rules that turn likes, comments and follows into notifications, shared by the notify command and the Kafka Streams application.</description>
 
   <dependencies>
     <dependency>

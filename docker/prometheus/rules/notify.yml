@@ -18,7 +18,7 @@ groups:
           severity: critical
         annotations:
           summary: "the outbox of {{ $labels.instance }} is nearly full"
-          description: "Once it is full, no more likes are read. Repair the receiver, or raise --outbox-max."
+          description: "Once it is full, no more changes are read. Repair the receiver, or raise --outbox-max."
           runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseoutboxnearfull
       - alert: LikewiseOffFileUnusable
         expr: likewise_notify_off_file_unusable == 1

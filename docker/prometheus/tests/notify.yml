@@ -47,7 +47,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'the outbox of n-1 is nearly full'
-              description: "Once it is full, no more likes are read. Repair the receiver, or raise --outbox-max."
+              description: "Once it is full, no more changes are read. Repair the receiver, or raise --outbox-max."
               runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseoutboxnearfull
       - eval_time: 25m
         alertname: LikewiseOutboxNearFull

@@ -40,7 +40,7 @@ import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
 /**
- * A consumer's local copy of all likes and counts, stored in RocksDB. It compares each change with that copy and
+ * A consumer's local copy of all likes and counts, and of other registers that it passes in, stored in RocksDB. It compares each change with that copy and
  * reports the difference to a listener. As a result, the deltas of one user on one post alternate between +1 and −1
  * whatever failures the cluster had, and the deltas of a post sum to its count (ADR 0035).
  *
@@ -65,9 +65,9 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
 
     /**
      * relation, subject, 0, element → a {@link Row}. Holds the registers of other relations that a consumer passes in,
-     * such as blocks. They are merged and expired like likes, but are neither counted nor reported to the listener.
+     * such as blocks and comments. They are merged and expired like likes, but are not counted.
      */
-    private static final byte SETTINGS = 's';
+    private static final byte OTHERS = 's';
     /** post → its count, unless that is 0. */
     private static final byte COUNTS = 'c';
     /** time, the key in {@link #LIKES} → nothing. An index of unlikes by time, used to expire them. */
@@ -89,16 +89,21 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
          * @param deltas in order; empty if only time has passed
          * @param batch shows the view after the deltas; valid only during the call
          */
-        void onDeltas(List<LikeDelta> deltas, Batch batch);
+        void onDeltas(List<Delta> deltas, Batch batch);
     }
 
     /**
      * A change to one row of the view.
      *
-     * @param delta 1 or −1; any number for a base count; 0 if only the version or the reaction has changed
-     * @param count the post's count after this delta
+     * @param before the row without its author, value and context; a tombstone if there was none
+     * @param count the post's count after this delta; 0 for anything but its likes
      */
-    public record LikeDelta(RegisterChange change, int delta, long count, DeltaCause cause) {}
+    public record Delta(RegisterChange before, RegisterChange change, long count, DeltaCause cause) {
+        /** Returns 1 or −1; any number for a base count; 0 if only the version, reaction or status has changed. */
+        public int delta() {
+            return change.weight() - before.weight();
+        }
+    }
 
     /** Why a row has changed. */
     public enum DeltaCause {
@@ -191,7 +196,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     @Override
     public void changes(List<FeedLine> changes, String cursor) {
         runBatch(batch -> {
-            List<LikeDelta> deltas = new ArrayList<>();
+            List<Delta> deltas = new ArrayList<>();
             for (FeedLine line : changes) {
                 RegisterChange change = line.change();
                 Optional<Row> existing = batch.row(change.key());
@@ -210,7 +215,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         runBatch(batch -> expire(batch, new ArrayList<>()));
     }
 
-    private List<LikeDelta> expire(Batch batch, List<LikeDelta> deltas) {
+    private List<Delta> expire(Batch batch, List<Delta> deltas) {
         long oldMicros = 1_000 * (clock.millis() - UNLIKE_RETENTION.toMillis());
         for (Entry unlike : batch.range(batch.expired, unlikeKey(Math.max(0, oldMicros), NOTHING), SWEEP_ROWS)) {
             byte[] key = Arrays.copyOfRange(unlike.key(), 1 + Long.BYTES, unlike.key().length);
@@ -237,15 +242,15 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     @Override
     public void exported(List<FeedLine> registers) {
         runBatch(batch -> {
-            List<LikeDelta> deltas = new ArrayList<>();
+            List<Delta> deltas = new ArrayList<>();
             for (FeedLine line : registers) {
                 RegisterChange change = line.change();
                 Optional<Row> existing = batch.row(change.key());
-                LikeDelta likeDelta = batch.replace(existing, change, DeltaCause.EXPORT);
+                Delta delta = batch.replace(existing, change, DeltaCause.EXPORT);
                 if (existing.isEmpty()
-                        || likeDelta.delta() != 0
+                        || delta.delta() != 0
                         || !existing.get().change().version().equals(change.version())) {
-                    deltas.add(likeDelta);
+                    deltas.add(delta);
                 }
             }
             return deltas;
@@ -256,7 +261,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
     @Override
     public void exportEnds(String cursor) {
         dropUnexported(LIKES);
-        dropUnexported(SETTINGS);
+        dropUnexported(OTHERS);
         changes(List.of(), cursor);
     }
 
@@ -280,12 +285,9 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         }
     }
 
-    private void runBatch(Function<Batch, List<LikeDelta>> work) {
+    private void runBatch(Function<Batch, List<Delta>> work) {
         try (Batch batch = batch()) {
-            List<LikeDelta> ofLikes = work.apply(batch).stream()
-                    .filter(delta -> delta.change().key().subject().isLikesOfPost())
-                    .toList();
-            listener.onDeltas(ofLikes, batch);
+            listener.onDeltas(work.apply(batch), batch);
             batch.commit();
         }
     }
@@ -403,7 +405,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             return Optional.ofNullable(read(key)).map(value -> Row.of(key, value));
         }
 
-        private LikeDelta replace(Optional<Row> existing, RegisterChange change, DeltaCause cause) {
+        private Delta replace(Optional<Row> existing, RegisterChange change, DeltaCause cause) {
             byte[] key = rowKey(change.key());
             existing.ifPresent(row -> unlist(row.change(), key));
             write(key, new Row(change, exportNumber).value());
@@ -412,19 +414,16 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
                 write(unlike, NOTHING);
                 expired = Arrays.compareUnsigned(unlike, expired) < 0 ? unlike : expired;
             }
-            int delta =
-                    change.weight() - existing.map(row -> row.change().weight()).orElse(0);
-            return new LikeDelta(change, delta, addToCount(change, delta), cause);
+            RegisterChange before = existing.map(Row::change).orElseGet(() -> tombstone(change));
+            return new Delta(before, change, addToCount(change, change.weight() - before.weight()), cause);
         }
 
-        private LikeDelta drop(Row row) {
+        private Delta drop(Row row) {
             RegisterChange was = row.change();
             byte[] key = rowKey(was.key());
             unlist(was, key);
             erase(key);
-            RegisterChange gone = new RegisterChange(
-                    "", was.shard(), was.key(), 0, 0, Content.NONE, was.since(), was.version(), Context.NONE);
-            return new LikeDelta(gone, -was.weight(), addToCount(was, -was.weight()), DeltaCause.DROPPED);
+            return new Delta(was, tombstone(was), addToCount(was, -was.weight()), DeltaCause.DROPPED);
         }
 
         private void unlist(RegisterChange was, byte[] key) {
@@ -492,9 +491,13 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
                 ExitCode.BUG, "the disk under " + directory + " has failed (" + e.getMessage() + "): check it", e);
     }
 
-    /** One like or unlike. */
+    private static RegisterChange tombstone(RegisterChange of) {
+        return new RegisterChange("", of.shard(), of.key(), 0, 0, Content.NONE, of.since(), of.version(), Context.NONE);
+    }
+
+    /** What merging needs of one register. The author and the text of a comment are not stored. */
     private record Row(RegisterChange change, long exportNumber) {
-        private static final int FIXED_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES + 1;
+        private static final int FIXED_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES + 1;
 
         byte[] value() {
             byte[] replica = Ids.utf8(change.version().replica().toString());
@@ -503,6 +506,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
                     .putInt(change.shard())
                     .putInt(change.weight())
                     .put((byte) change.kind())
+                    .putLong(change.content().rank())
                     .putLong(change.since().packed())
                     .putLong(change.version().time().packed())
                     .put(replica)
@@ -515,13 +519,14 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
             int shard = in.getInt();
             int weight = in.getInt();
             int kind = in.get();
+            Content content = new Content(in.getLong(), "", "");
             HybridTimestamp since = new HybridTimestamp(in.getLong());
             Stamp version = new Stamp(
                     new HybridTimestamp(in.getLong()),
                     ReplicaId.parse(StandardCharsets.UTF_8.decode(in).toString()));
             RegisterKey register = registerOf(key);
             return new Row(
-                    new RegisterChange("", shard, register, weight, kind, Content.NONE, since, version, Context.NONE),
+                    new RegisterChange("", shard, register, weight, kind, content, since, version, Context.NONE),
                     exportNumber);
         }
     }
@@ -531,7 +536,7 @@ public final class MaterializedView implements FeedConsumer, AutoCloseable {
         byte[] ids = Ids.utf8(key.subject().qualifiedId() + '\0' + key.element());
         return key.subject().isLikesOfPost()
                 ? join(LIKES, ids)
-                : join(SETTINGS, join((byte) key.subject().relation().id(), ids));
+                : join(OTHERS, join((byte) key.subject().relation().id(), ids));
     }
 
     private static RegisterKey registerOf(byte[] rowKey) {

@@ -8,8 +8,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.likewise.cli.client.Connector;
+import dev.likewise.cli.consumer.MaterializedView.Delta;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
-import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.client.ChangeFeed;
 import dev.likewise.client.NodeClient;
@@ -40,7 +40,7 @@ class CellsFollowerTest {
     @TempDir
     Path dir;
 
-    private final ConcurrentLinkedQueue<LikeDelta> moves = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Delta> moves = new ConcurrentLinkedQueue<>();
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Follower.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -191,7 +191,7 @@ class CellsFollowerTest {
 
     private void awaitSum(long sum) {
         await().untilAsserted(() ->
-                assertThat(moves.stream().mapToLong(LikeDelta::delta).sum()).isEqualTo(sum));
+                assertThat(moves.stream().mapToLong(Delta::delta).sum()).isEqualTo(sum));
     }
 
     private double exports() {

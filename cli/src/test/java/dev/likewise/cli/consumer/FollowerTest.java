@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.client.Rejected;
+import dev.likewise.cli.consumer.MaterializedView.Delta;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
-import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.client.ChangeFeed;
 import dev.likewise.client.NodeClient;
@@ -46,7 +46,7 @@ class FollowerTest {
     @TempDir
     Path dir;
 
-    private final ConcurrentLinkedQueue<LikeDelta> moves = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Delta> moves = new ConcurrentLinkedQueue<>();
     private MeterRegistry meters = new SimpleMeterRegistry();
     private Time time = Time.SYSTEM;
     private TestCluster cluster;
@@ -392,7 +392,7 @@ class FollowerTest {
 
     private void awaitSum(long sum) {
         await().untilAsserted(() ->
-                assertThat(moves.stream().mapToLong(LikeDelta::delta).sum()).isEqualTo(sum));
+                assertThat(moves.stream().mapToLong(Delta::delta).sum()).isEqualTo(sum));
     }
 
     private double failures() {

@@ -3,8 +3,8 @@ package dev.likewise.cli.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.cli.consumer.MaterializedView.Delta;
 import dev.likewise.cli.consumer.MaterializedView.DeltaCause;
-import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterChange;
@@ -36,7 +36,7 @@ class MaterializedViewTest {
     @TempDir
     Path dir;
 
-    private final List<LikeDelta> moves = new ArrayList<>();
+    private final List<Delta> moves = new ArrayList<>();
 
     private MaterializedView open(Instant now) {
         return MaterializedView.open(dir, (moved, batch) -> moves.addAll(moved), Clock.fixed(now, ZoneOffset.UTC));
@@ -91,7 +91,7 @@ class MaterializedViewTest {
                         line.change().key(), line, (a, b) -> b.change().winsOver(a.change()) ? b : a));
                 view.changes(changes, "run " + run);
 
-                for (LikeDelta move : moves) {
+                for (Delta move : moves) {
                     assertThat(sums.merge(move.change().key(), move.delta(), Integer::sum))
                             .isBetween(0, 1);
                     assertThat(move.count())

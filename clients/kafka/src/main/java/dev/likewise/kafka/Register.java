@@ -3,7 +3,10 @@ package dev.likewise.kafka;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.RegisterChange.Content;
 import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -80,6 +83,20 @@ public record Register(
                                 value.path("locked").asBoolean()));
     }
 
+    /** Returns this version as a change without its {@link #value}. */
+    public RegisterChange withoutValue() {
+        return new RegisterChange(
+                "",
+                shard,
+                key(),
+                weight,
+                kind,
+                new Content(rank, Objects.requireNonNullElse(author, ""), ""),
+                HybridTimestamp.ofMicros(sinceMicros),
+                Stamp.parse(version),
+                context);
+    }
+
     /** Returns a tombstone with the same version. */
     public Register removed() {
         return new Register(relation, subject, element, 0, 0, rank, null, null, context, sinceMicros, version, shard);
@@ -103,7 +120,7 @@ public record Register(
                         context.commentAuthor())
                 .filter(id -> !id.isEmpty())
                 .forEach(id -> Ids.check("context", id));
-        Stamp.parse(version);
+        withoutValue();
         boolean hasBody =
                 comment().isPresent() || (weight > 0 && Relation.of(relation).payload() == Relation.Payload.BODY);
         if (!hasBody && value != null) {

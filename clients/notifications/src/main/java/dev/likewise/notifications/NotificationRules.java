@@ -3,16 +3,21 @@ package dev.likewise.notifications;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.notifications.Row.Like;
+import dev.likewise.notifications.Notification.MessageType;
 import dev.likewise.notifications.Row.Message;
 import dev.likewise.notifications.Row.Milestone;
 import dev.likewise.notifications.Row.Recipient;
+import dev.likewise.notifications.Row.Tracked;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -20,7 +25,7 @@ import java.util.function.Consumer;
  * Decides who gets which message, and when. An instance serves one batch at one point in time. It only modifies rows
  * and reports its decisions, so a batch that is not committed has no effect.
  *
- * <p>A like is first held, and then joins either the open message of its post or the recipient's summary. A message
+ * <p>An {@link Activity} is first held, and then joins either the open message of its target or the recipient's summary. A message
  * that has changed waits for its next revision.
  */
 public final class NotificationRules {
@@ -30,25 +35,28 @@ public final class NotificationRules {
     public static final Duration MESSAGE_LIFETIME = Duration.ofHours(24);
     public static final Duration UPDATE_PAUSE_MAX = Duration.ofHours(1);
     public static final Duration SUMS_DURATION = Duration.ofMinutes(10);
+    /** How long after its date a comment can be approved and still notify. Hosts forget its recipients a day later. */
+    public static final Duration APPROVAL_MAX = Duration.ofDays(7);
 
     private static final long MINUTE_MILLIS = 60_000;
     private static final long HOUR_MILLIS = 60 * MINUTE_MILLIS;
-    private static final int NAMES_SHOWN = 3;
-    /** More than are shown, so that names are left after some unlikes. */
-    private static final int NAMES_KEPT = 10;
+    /** More than are shown, so that names are left after some retractions. */
+    private static final int ENTRIES_KEPT = 10;
+    /** For comments, the entries also tell how many distinct users have written them. */
+    private static final int COMMENT_ENTRIES_KEPT = 100;
 
     /**
      * The operator's settings.
      *
      * @param updateAfter the delay after the first revision; each further delay is twice as long
-     * @param ageMax older likes produce no notification
+     * @param ageMax older activities produce no notification
      */
     public record Policy(
             Duration hold,
             Duration updateAfter,
             Duration ageMax,
             int messagesPerHour,
-            int sumsAboveLikesPerMinute,
+            int sumsAbovePerMinute,
             long firstMilestone) {
         /** Returns the highest milestone up to a count, or 0 if there is none. */
         public long milestoneAt(long count) {
@@ -60,7 +68,7 @@ public final class NotificationRules {
         }
     }
 
-    /** What became of a like. Each new like has exactly one outcome. */
+    /** What became of an activity. Each new visible one has exactly one outcome. */
     public enum Outcome {
         JOINED,
         SUMMED,
@@ -109,7 +117,7 @@ public final class NotificationRules {
     }
 
     /**
-     * Enables notifications for the likes from a date on. Only the first call for a store has an effect.
+     * Enables notifications for the activities from a date on. Only the first call for a store has an effect.
      *
      * @param fromMillis in milliseconds since the Unix epoch, like all times here
      */
@@ -120,19 +128,36 @@ public final class NotificationRules {
         }
     }
 
-    /**
-     * Handles a like that was added or removed.
-     *
-     * @param author the post's author; empty if unknown
-     * @param sinceMillis the like's date. Its version would not do, because an import gives an old like a new one.
-     */
-    public void likeChanged(String post, String user, String author, boolean isLiked, long sinceMillis) {
-        if (!isLiked) {
-            unliked(post, user);
-        } else if (isRecent(sinceMillis)) {
-            liked(post, user, author);
+    /** Handles one of the results of {@link Activity#between}. */
+    public void apply(Activity activity) {
+        boolean isVisible = activity.state() == Activity.State.VISIBLE;
+        if (activity.state() == Activity.State.GONE) {
+            rows.findTracked(activity).forEach(this::remove);
+        } else if (activity.recipient().isEmpty() || activity.actor().isEmpty()) {
+            reportIf(isVisible, Outcome.NO_AUTHOR);
+        } else if (activity.recipient().equals(activity.actor())) {
+            reportIf(isVisible, Outcome.OWN);
         } else {
-            outcomes.accept(Outcome.OLD);
+            Tracked row = rows.tracked(activity);
+            if (row.activity == null && !isRecent(activity.sinceMillis())) {
+                reportIf(isVisible, Outcome.OLD);
+                rows.delete(row);
+            } else if (isVisible) {
+                // It returns to the message that it was in, even if the recipient's role has changed since.
+                row.activity = row.messageId.isEmpty() ? activity : row.activity;
+                row.state = Tracked.State.HELD;
+                row.dueMillis = now + policy.hold().toMillis();
+            } else if (row.activity == null) {
+                // This row lets the comment notify even if it is no longer recent when it is approved.
+                row.activity = activity;
+                row.dueMillis = activity.sinceMillis() + APPROVAL_MAX.toMillis();
+            }
+        }
+    }
+
+    private void reportIf(boolean isVisible, Outcome outcome) {
+        if (isVisible) {
+            outcomes.accept(outcome);
         }
     }
 
@@ -158,11 +183,11 @@ public final class NotificationRules {
     }
 
     private void due(Row row) {
-        if (row instanceof Like like) {
-            if (like.state == Like.State.HELD) {
-                release(like);
+        if (row instanceof Tracked tracked) {
+            if (tracked.state == Tracked.State.HELD) {
+                release(tracked);
             } else {
-                rows.delete(like);
+                rows.delete(tracked);
             }
         } else if (row instanceof Message message) {
             if (message.isWaiting) {
@@ -177,111 +202,111 @@ public final class NotificationRules {
         }
     }
 
-    private void liked(String post, String user, String author) {
-        if (author.isEmpty() || author.equals(user)) {
-            outcomes.accept(author.isEmpty() ? Outcome.NO_AUTHOR : Outcome.OWN);
-            return;
-        }
-        Like like = rows.like(post, user);
-        if (!like.author.equals(author)) {
-            // The post is new to this author, so an earlier message does not matter.
-            like.messageId = "";
-        }
-        like.author = author;
-        like.state = Like.State.HELD;
-        like.dueMillis = now + policy.hold().toMillis();
-    }
-
-    private void unliked(String post, String user) {
-        Like like = rows.like(post, user);
-        if (like.author.isEmpty()) {
-            rows.delete(like);
-        } else if (like.state == Like.State.HELD) {
+    private void remove(Tracked row) {
+        Message message = row.state == Tracked.State.COUNTED ? messageOf(row) : null;
+        if (row.state == Tracked.State.HELD) {
             outcomes.accept(Outcome.CANCELED);
-            retract(like);
-        } else if (like.state == Like.State.COUNTED) {
-            Message message = messageOf(like);
-            if (message != null) {
-                message.likes--;
-                message.names.remove(user);
-                if (like.joinedAfterRevision == message.revision) {
-                    // The recipient has never seen this like, so it may notify again.
-                    message.unsentLikers--;
-                    like.messageId = "";
-                }
-                changed(message);
+        } else if (message != null) {
+            message.counts.merge(row.activity.type(), -1L, Long::sum);
+            message.entries.remove(row.entry());
+            if (row.joinedAfterRevision == message.revision) {
+                // The recipient has never seen this activity, so it may notify again.
+                message.unsent.merge(row.activity.type(), -1L, Long::sum);
+                row.messageId = "";
             }
-            retract(like);
+            changed(message);
         }
+        retract(row);
     }
 
-    /** Removes a like from consideration. It is remembered only if the recipient has seen it. */
-    private void retract(Like like) {
-        if (like.messageId.isEmpty()) {
-            rows.delete(like);
+    /** Removes an activity from consideration. It is remembered only if the recipient has seen it. */
+    private void retract(Tracked row) {
+        if (row.messageId.isEmpty()) {
+            rows.delete(row);
         } else {
-            like.state = Like.State.RETRACTED;
-            like.dueMillis = like.expiresAtMillis;
+            row.state = Tracked.State.INACTIVE;
+            row.dueMillis = row.expiresAtMillis;
         }
     }
 
-    /** Called when a like's hold time has elapsed. */
-    private void release(Like like) {
-        boolean isOff = off.likes(like.author, like.post);
-        if (isOff || blocks(like.author, like.user)) {
+    /** Called when an activity's hold time has elapsed. */
+    private void release(Tracked row) {
+        Activity activity = row.activity;
+        MessageType type = activity.type();
+        boolean isOff = off.has(activity.recipient(), type, activity.post());
+        if (isOff || isHidden(activity.actor(), activity.recipient(), activity.postAuthor())) {
             outcomes.accept(isOff ? Outcome.SWITCHED_OFF : Outcome.BLOCKED);
-            retract(like);
+            retract(row);
             return;
         }
         Message message;
-        if (like.messageId.isEmpty()) {
-            message = messageFor(like.author, like.post);
-            message.unsentLikers++;
-            like.messageId = message.id;
-            like.isInSum = message.post.isEmpty();
-            like.joinedAfterRevision = message.revision;
-            like.expiresAtMillis = now + MESSAGE_LIFETIME.toMillis();
-            outcomes.accept(like.isInSum ? Outcome.SUMMED : Outcome.JOINED);
+        if (row.messageId.isEmpty()) {
+            message = messageFor(activity);
+            message.unsent.merge(type, 1L, Long::sum);
+            row.messageId = message.id;
+            row.isInSum = message.type == MessageType.SUM;
+            row.joinedAfterRevision = message.revision;
+            // A comment that is hidden and shown again keeps its date, so it is remembered while that is recent.
+            long recentUntil =
+                    type.isComment() ? activity.sinceMillis() + policy.ageMax().toMillis() : 0;
+            row.expiresAtMillis = Math.max(now + MESSAGE_LIFETIME.toMillis(), recentUntil);
+            outcomes.accept(row.isInSum ? Outcome.SUMMED : Outcome.JOINED);
         } else {
-            message = messageOf(like);
+            message = messageOf(row);
             outcomes.accept(Outcome.REPEATED);
         }
-        like.state = Like.State.COUNTED;
-        like.dueMillis = like.expiresAtMillis;
+        row.state = Tracked.State.COUNTED;
+        row.dueMillis = row.expiresAtMillis;
         if (message != null) {
-            message.likes++;
-            if (!like.isInSum && !like.user.startsWith(Relation.VISITOR_PREFIX)) {
-                message.names.add(0, like.user);
-                if (message.names.size() > NAMES_KEPT) {
-                    message.names.remove(NAMES_KEPT);
+            message.counts.merge(type, 1L, Long::sum);
+            if (!activity.actor().startsWith(Relation.VISITOR_PREFIX)) {
+                message.entries.add(0, row.entry());
+                message.entries.sort(
+                        Comparator.comparingLong(Message.Entry::order).reversed());
+                if (message.entries.size() > (message.type.isComment() ? COMMENT_ENTRIES_KEPT : ENTRIES_KEPT)) {
+                    message.entries.remove(message.entries.size() - 1);
                 }
             }
             changed(message);
         }
     }
 
-    /** The message that a like has joined; null if it is closed. */
-    private Message messageOf(Like like) {
-        Message message = rows.findMessage(like.author, like.isInSum ? "" : like.post);
-        return message != null && message.id.equals(like.messageId) ? message : null;
+    /** The message that an activity has joined; null if it is closed. */
+    private Message messageOf(Tracked row) {
+        Activity activity = row.activity;
+        Message message = row.isInSum
+                ? rows.findMessage(activity.recipient(), MessageType.SUM, "")
+                : rows.findMessage(activity.recipient(), activity.type(), activity.target());
+        return message != null && message.id.equals(row.messageId) ? message : null;
     }
 
-    /** Returns the message for a new like: that of the post, or the summary if the author is over the limits. */
-    private Message messageFor(String author, String post) {
-        Recipient recipient = recipient(author);
+    /** Returns the message for a new activity: that of its target, or the summary if the recipient is over the limits. */
+    private Message messageFor(Activity activity) {
+        Recipient recipient = recipient(activity.recipient());
         if (now - recipient.minuteBeganMillis >= MINUTE_MILLIS) {
             recipient.minuteBeganMillis = now;
-            recipient.likesInMinute = 0;
+            recipient.activitiesInMinute = 0;
         }
-        recipient.likesInMinute++;
-        if (recipient.likesInMinute > policy.sumsAboveLikesPerMinute()) {
+        recipient.activitiesInMinute++;
+        if (recipient.activitiesInMinute > policy.sumsAbovePerMinute()) {
             recipient.sumsUntilMillis = now + SUMS_DURATION.toMillis();
         }
-        Message open = rows.findMessage(author, post);
+        Message open = rows.findMessage(activity.recipient(), activity.type(), activity.target());
         // A message that is already waiting has its slot within the limit. The last slot is reserved for the summary.
         boolean hasSlot = (open != null && open.isWaiting)
                 || recipient.sentAtMillis.size() + recipient.waitingMessages < policy.messagesPerHour() - 1;
-        Message message = rows.message(author, hasSlot && now >= recipient.sumsUntilMillis ? post : "");
+        // A summary cannot link to a comment, so some messages about comments wait for a later slot instead.
+        boolean isSeparate = activity.type().isComment()
+                ? hasSlot || recipient.waitingCommentMessages < policy.messagesPerHour() / 2
+                : hasSlot && now >= recipient.sumsUntilMillis;
+        Message message;
+        if (isSeparate) {
+            message = rows.message(activity.recipient(), activity.type(), activity.target());
+            message.post = activity.post();
+            message.postAuthor = activity.postAuthor();
+        } else {
+            message = rows.message(activity.recipient(), MessageType.SUM, "");
+        }
         if (message.id.isEmpty()) {
             message.id = newId();
             message.closeAtMillis = now + MESSAGE_LIFETIME.toMillis();
@@ -291,38 +316,68 @@ public final class NotificationRules {
 
     private void changed(Message message) {
         if (!message.isWaiting) {
-            message.isWaiting = true;
+            setWaiting(message, true);
             message.dueMillis = Math.max(now, message.nextRevisionAtMillis);
-            recipient(message.recipient).waitingMessages++;
         }
+    }
+
+    private void setWaiting(Message message, boolean isWaiting) {
+        Recipient recipient = recipient(message.recipient);
+        int change = isWaiting ? 1 : -1;
+        message.isWaiting = isWaiting;
+        recipient.waitingMessages += change;
+        recipient.waitingCommentMessages += message.type.isComment() ? change : 0;
     }
 
     private void send(Message message) {
         Recipient recipient = recipient(message.recipient);
-        List<String> names = message.names.stream()
-                .filter(name -> !blocks(message.recipient, name))
-                .limit(NAMES_SHOWN)
-                .toList();
-        Notification next =
-                Notification.next(message, Instant.ofEpochMilli(now), names, !hidesCounts(message.recipient));
-        boolean hasNewContent = message.unsentLikers > 0
-                || (message.revision > 0 && !next.content().equals(message.sentContent));
-        if (hasNewContent && !off.likes(message.recipient, message.post)) {
-            if (recipient.sentAtMillis.size() >= policy.messagesPerHour()) {
-                message.dueMillis = recipient.sentAtMillis.get(0) + HOUR_MILLIS;
+        Notification next = nextRevision(message);
+        boolean hasNewContent =
+                !next.quiet() || (message.revision > 0 && !next.content().equals(message.sentContent));
+        if (hasNewContent && !message.counts.keySet().stream().allMatch(type -> isOff(message, type))) {
+            // First come, first served, so that no message waits forever.
+            if (!recipient.queue.contains(message.id)) {
+                recipient.queue.add(message.id);
+            }
+            List<Long> sent = recipient.sentAtMillis;
+            if (sent.size() + recipient.queue.indexOf(message.id) >= policy.messagesPerHour()) {
+                message.dueMillis = sent.isEmpty() ? now + MINUTE_MILLIS : sent.get(0) + HOUR_MILLIS;
                 return;
             }
             out.accept(next);
-            recipient.sentAtMillis.add(now);
+            sent.add(now);
             message.revision = next.revision();
             message.sentContent = next.content();
-            message.unsentLikers = 0;
+            message.unsent.clear();
             long pause = policy.updateAfter().toMillis() << Math.min(message.revision - 1, 30);
             message.nextRevisionAtMillis = now + Math.min(pause, UPDATE_PAUSE_MAX.toMillis());
         }
-        message.isWaiting = false;
+        recipient.queue.remove(message.id);
+        setWaiting(message, false);
         message.dueMillis = message.closeAtMillis;
-        recipient.waitingMessages--;
+    }
+
+    /** Leaves out the activities that a block or an opt-out has excluded since they joined the message. */
+    private Notification nextRevision(Message message) {
+        Map<MessageType, Long> counts = new TreeMap<>(message.counts);
+        Map<MessageType, Long> unsent = new TreeMap<>(message.unsent);
+        List<Message.Entry> entries = new ArrayList<>();
+        for (Message.Entry entry : message.entries) {
+            if (isHidden(entry.actor(), message.recipient, message.postAuthor)) {
+                counts.merge(entry.type(), -1L, Long::sum);
+                unsent.merge(entry.type(), entry.joinedAfterRevision() == message.revision ? -1L : 0L, Long::sum);
+            } else {
+                entries.add(entry);
+            }
+        }
+        counts.keySet().removeIf(type -> isOff(message, type));
+        boolean isQuiet = counts.keySet().stream().noneMatch(type -> unsent.getOrDefault(type, 0L) > 0);
+        return Notification.next(
+                message, Instant.ofEpochMilli(now), counts, entries, isQuiet, !hidesCounts(message.recipient));
+    }
+
+    private boolean isOff(Message message, MessageType type) {
+        return off.has(message.recipient, type, message.post);
     }
 
     private Recipient recipient(String author) {
@@ -372,7 +427,7 @@ public final class NotificationRules {
         long reached = policy.milestoneAt(store.count(milestone.post));
         if (reached > milestone.passed) {
             milestone.passed = reached;
-            if (!off.milestones(milestone.author, milestone.post) && !hidesCounts(milestone.author)) {
+            if (!off.has(milestone.author, MessageType.MILESTONE, milestone.post) && !hidesCounts(milestone.author)) {
                 out.accept(Notification.milestone(
                         newId(), Instant.ofEpochMilli(now), milestone.author, milestone.post, reached));
             }
@@ -385,9 +440,17 @@ public final class NotificationRules {
         return source() + "-" + Long.toString(rows.notifierState().nextNumber(now), Character.MAX_RADIX);
     }
 
-    private boolean blocks(String author, String user) {
-        return store.isSet(new RegisterKey(new Subject(Relation.BLOCKS, author), user))
-                || store.isSet(new RegisterKey(new Subject(Relation.RESTRICTS, author), user));
+    /** A user whom a post's author has blocked is hidden from everybody under that post (ADR 0053). */
+    private boolean isHidden(String actor, String recipient, String postAuthor) {
+        return isListed(Relation.BLOCKS, recipient, actor)
+                || isListed(Relation.RESTRICTS, recipient, actor)
+                || (!postAuthor.isEmpty()
+                        && !postAuthor.equals(recipient)
+                        && isListed(Relation.BLOCKS, postAuthor, actor));
+    }
+
+    private boolean isListed(Relation list, String owner, String user) {
+        return store.isSet(new RegisterKey(new Subject(list, owner), user));
     }
 
     private boolean hidesCounts(String user) {

@@ -21,6 +21,9 @@ public interface NotificationStore {
     /** Returns a post's count, or any number with the same {@linkplain NotificationRules.Policy#milestoneAt milestone}. */
     long count(String post);
 
-    /** Returns whether a register of one of the {@link NotificationRules#SETTINGS} is present. */
+    /**
+     * Returns whether a register of one of the {@link NotificationRules#SETTINGS} is present. The rules ask for the
+     * settings of recipients, and for the blocks of any user.
+     */
     boolean isSet(RegisterKey setting);
 }

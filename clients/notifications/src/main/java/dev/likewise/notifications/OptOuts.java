@@ -1,6 +1,7 @@
 package dev.likewise.notifications;
 
 import dev.likewise.crdt.Ids;
+import dev.likewise.notifications.Notification.MessageType;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,12 +12,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The recipients' opt-outs. Each line holds a recipient, either alone or followed by {@code likes}, {@code milestones},
- * or {@code post} and a post. Fields are separated by tabs, which no ID can contain. Immutable.
+ * The recipients' opt-outs. Each line holds a recipient, either alone or followed by a type of activity,
+ * by {@code milestones}, or by {@code post} and a post. Fields are separated by tabs, which no ID can contain. Immutable.
  */
 public final class OptOuts {
     public static final OptOuts NOTHING = new OptOuts(Set.of());
@@ -24,6 +26,11 @@ public final class OptOuts {
     // The old lines and the new ones must fit into the command's heap together.
     public static final int LINES_MAX = 1_000_000;
     public static final long FILE_BYTES_MAX = 32 << 20;
+
+    private static final List<String> KINDS = Stream.of(MessageType.values())
+            .filter(type -> type != MessageType.SUM)
+            .map(OptOuts::kind)
+            .toList();
 
     private final Set<String> lines;
 
@@ -42,7 +49,7 @@ public final class OptOuts {
             }
             if (!line.isEmpty() && !isValid(line.split("\t", -1))) {
                 throw new IOException("line " + number + " is invalid; expected, with tabs between the fields: USER,"
-                        + " USER likes, USER milestones, or USER post POST");
+                        + " USER " + String.join("|", KINDS) + ", or USER post POST");
             }
             lines.add(line);
         }
@@ -57,26 +64,20 @@ public final class OptOuts {
         }
         return switch (fields.length) {
             case 1 -> true;
-            case 2 -> fields[1].equals("likes") || fields[1].equals("milestones");
+            case 2 -> KINDS.contains(fields[1]);
             case 3 -> fields[1].equals("post");
             default -> false;
         };
     }
 
-    /**
-     * @param post empty for a summary
-     */
-    public boolean likes(String recipient, String post) {
-        return has(recipient, "likes", post);
+    private static String kind(MessageType type) {
+        return type == MessageType.MILESTONE ? "milestones" : type.label();
     }
 
-    public boolean milestones(String recipient, String post) {
-        return has(recipient, "milestones", post);
-    }
-
-    private boolean has(String recipient, String kind, String post) {
+    /** @param post empty for followers and for a summary */
+    public boolean has(String recipient, MessageType type, String post) {
         return lines.contains(recipient)
-                || lines.contains(recipient + "\t" + kind)
+                || lines.contains(recipient + "\t" + kind(type))
                 || lines.contains(recipient + "\tpost\t" + post);
     }
 

@@ -1,8 +1,11 @@
 package dev.likewise.notifications;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import dev.likewise.notifications.Notification.MessageType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The persistent state of the {@link NotificationRules}. {@link Rows} stores the fields as JSON, so renaming one changes
@@ -17,19 +20,19 @@ abstract sealed class Row {
     long dueMillis = NEVER;
 
     /**
-     * A like that is held, or that is or was part of a message. It is kept after an unlike, so that it notifies only
-     * once.
+     * An activity that is held, that awaits approval, or that is or was part of a message. It is kept after a
+     * retraction, so that it notifies only once.
      */
-    static final class Like extends Row {
-        String post = "";
-        String user = "";
-        String author = "";
-        State state = State.HELD;
-        /** The message that the like has joined; empty until then. */
+    static final class Tracked extends Row {
+        /** Null in a new row. */
+        Activity activity;
+
+        State state = State.INACTIVE;
+        /** The message that the activity has joined; empty until then. */
         String messageId = "";
 
         boolean isInSum;
-        /** The last revision that the message had sent when the like first joined it. */
+        /** The last revision that the message had sent when the activity first joined it. */
         int joinedAfterRevision;
 
         long expiresAtMillis;
@@ -37,22 +40,33 @@ abstract sealed class Row {
         enum State {
             HELD,
             COUNTED,
-            RETRACTED
+            INACTIVE
+        }
+
+        Message.Entry entry() {
+            return new Message.Entry(
+                    activity.type(), activity.actor(), activity.comment(), activity.order(), joinedAfterRevision);
         }
     }
 
-    /** An open message: new likes update it. */
+    /** An open message: new activities update it. */
     static final class Message extends Row {
+        /** What a message knows about one of its activities. */
+        record Entry(MessageType type, String actor, String comment, long order, int joinedAfterRevision) {}
+
         String id = "";
         String recipient = "";
-        /** Empty for the recipient's summary. */
+        MessageType type = MessageType.SUM;
+        // As in an activity, and empty for the recipient's summary.
+        String target = "";
         String post = "";
+        String postAuthor = "";
 
-        long likes;
-        /** The newest first. */
-        List<String> names = new ArrayList<>();
-        /** Likers that no revision has counted yet. */
-        long unsentLikers;
+        Map<MessageType, Long> counts = new TreeMap<>();
+        /** The activities that no revision has counted yet. */
+        Map<MessageType, Long> unsent = new TreeMap<>();
+        /** The latest activities of users with an account, the newest first. */
+        List<Entry> entries = new ArrayList<>();
         /** Whether it has changed since its last revision, and waits for the next one. */
         boolean isWaiting;
         /** The last one that was sent; 0 before the first. */
@@ -63,14 +77,20 @@ abstract sealed class Row {
         long closeAtMillis;
     }
 
-    /** An author's recent notification activity. */
+    /** A recipient's recent notification activity. */
     static final class Recipient extends Row {
         /** When the revisions of the last hour were sent, the oldest first. */
         List<Long> sentAtMillis = new ArrayList<>();
 
+        /** The ids of the messages that the limit has delayed, in the order in which they are sent. */
+        List<String> queue = new ArrayList<>();
+
         int waitingMessages;
+        /** How many of the waiting messages are about comments or replies. */
+        int waitingCommentMessages;
+
         long minuteBeganMillis;
-        int likesInMinute;
+        int activitiesInMinute;
         long sumsUntilMillis;
     }
 
@@ -87,7 +107,7 @@ abstract sealed class Row {
 
         /** Random, so that the ids of two stores differ. */
         String source = "";
-        /** Likes with an earlier date produce no notification. */
+        /** Activities with an earlier date produce no notification. */
         long startMillis = Long.MAX_VALUE;
 
         private long lastNumber;

@@ -3,14 +3,16 @@ package dev.likewise.notifications;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.likewise.notifications.Row.Like;
+import dev.likewise.notifications.Notification.MessageType;
 import dev.likewise.notifications.Row.Message;
 import dev.likewise.notifications.Row.Milestone;
 import dev.likewise.notifications.Row.NotifierState;
 import dev.likewise.notifications.Row.Recipient;
+import dev.likewise.notifications.Row.Tracked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -26,7 +28,7 @@ import java.util.function.Consumer;
  */
 final class Rows {
     // The first byte of a key. IDs have no control characters, so a zero byte separates them.
-    private static final char LIKE = 'l';
+    private static final char TRACKED = 'l';
     private static final char MESSAGE = 'm';
     private static final char RECIPIENT = 'r';
     private static final char MILESTONE = 's';
@@ -65,17 +67,36 @@ final class Rows {
         return (NotifierState) row(String.valueOf(OWN));
     }
 
-    Like like(String post, String user) {
-        Like like = (Like) row(LIKE + post + '\0' + user);
-        like.post = post;
-        like.user = user;
-        return like;
+    /**
+     * Returns the row of an activity and its recipient. The rows of a register are numbered instead of keyed by
+     * recipient, because a retraction need not name one.
+     */
+    Tracked tracked(Activity activity) {
+        List<Tracked> known = findTracked(activity);
+        for (Tracked row : known) {
+            if (row.activity.recipient().equals(activity.recipient())) {
+                return row;
+            }
+        }
+        if (known.size() == activity.recipientsMax()) {
+            // The post has a new author, who takes the place of a former recipient.
+            delete(known.stream()
+                    .filter(row -> row.state == Tracked.State.INACTIVE)
+                    .findFirst()
+                    .orElse(known.get(0)));
+        }
+        int number = 0;
+        while (slot(key(activity, number)).row != null) {
+            number++;
+        }
+        return (Tracked) row(key(activity, number));
     }
 
-    Message message(String recipient, String post) {
-        Message message = (Message) row(MESSAGE + recipient + '\0' + post);
+    Message message(String recipient, MessageType type, String target) {
+        Message message = (Message) row(key(recipient, type, target));
         message.recipient = recipient;
-        message.post = post;
+        message.type = type;
+        message.target = target;
         return message;
     }
 
@@ -89,9 +110,28 @@ final class Rows {
         return milestone;
     }
 
+    /** Returns the rows of an activity's register, for all recipients. */
+    List<Tracked> findTracked(Activity activity) {
+        List<Tracked> found = new ArrayList<>();
+        for (int number = 0; number < activity.recipientsMax(); number++) {
+            if (slot(key(activity, number)).row instanceof Tracked row) {
+                found.add(row);
+            }
+        }
+        return found;
+    }
+
     /** Null if no such message is open. */
-    Message findMessage(String recipient, String post) {
-        return (Message) slot(MESSAGE + recipient + '\0' + post).row;
+    Message findMessage(String recipient, MessageType type, String target) {
+        return (Message) slot(key(recipient, type, target)).row;
+    }
+
+    private static String key(Activity activity, int number) {
+        return TRACKED + activity.register() + '\0' + number;
+    }
+
+    private static String key(String recipient, MessageType type, String target) {
+        return MESSAGE + recipient + '\0' + type + '\0' + target;
     }
 
     void delete(Row row) {
@@ -188,7 +228,7 @@ final class Rows {
 
     private static Row empty(String key) {
         return switch (key.charAt(0)) {
-            case LIKE -> new Like();
+            case TRACKED -> new Tracked();
             case MESSAGE -> new Message();
             case RECIPIENT -> new Recipient();
             case MILESTONE -> new Milestone();

@@ -3,8 +3,10 @@ package dev.likewise.cli.consumer.notify;
 import dev.likewise.cli.consumer.FeedConsumer;
 import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.MaterializedView;
-import dev.likewise.cli.consumer.MaterializedView.LikeDelta;
+import dev.likewise.cli.consumer.MaterializedView.Delta;
 import dev.likewise.crdt.RegisterChange;
+import dev.likewise.crdt.Relation;
+import dev.likewise.notifications.Activity;
 import dev.likewise.notifications.Notification;
 import dev.likewise.notifications.NotificationRules;
 import dev.likewise.notifications.NotificationRules.Outcome;
@@ -48,8 +50,8 @@ final class Notifier implements FeedConsumer, AutoCloseable {
     private final Outbox outbox;
     private final FeedStatus feed;
     private final Clock clock;
-    private final Map<Outcome, Counter> likes = new EnumMap<>(Outcome.class);
-    private final Map<Notification.Type, Counter> messages = new EnumMap<>(Notification.Type.class);
+    private final Map<Outcome, Counter> outcomes = new EnumMap<>(Outcome.class);
+    private final Map<Notification.MessageType, Counter> messages = new EnumMap<>(Notification.MessageType.class);
     private final MaterializedView view;
 
     private long timersFromMillis;
@@ -69,19 +71,19 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         this.feed = feed;
         this.clock = clock;
         for (Outcome outcome : Outcome.values()) {
-            likes.put(
+            outcomes.put(
                     outcome,
-                    Counter.builder("likewise.notify.likes")
-                            .description("New likes, by outcome")
+                    Counter.builder("likewise.notify.activities")
+                            .description("New likes, comments and follows per recipient, by outcome")
                             .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                             .register(meters));
         }
-        for (Notification.Type type : Notification.Type.values()) {
+        for (Notification.MessageType type : Notification.MessageType.values()) {
             messages.put(
                     type,
                     Counter.builder("likewise.notify.messages")
                             .description("Revisions of messages that were made")
-                            .tag("type", type.name().toLowerCase(Locale.ROOT))
+                            .tag("type", type.label())
                             .register(meters));
         }
         caughtUpAtMillis = clock.millis();
@@ -98,11 +100,11 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         return view.notBefore();
     }
 
-    /** Blocks while the outbox is full. The nodes retain the likes in the meantime. */
+    /** Blocks while the outbox is full. The nodes retain the changes in the meantime. */
     @Override
     public void changes(List<FeedLine> changes, String cursor) {
         if (!hasRoom()) {
-            LOG.warn("The outbox is full; no likes are read until its receiver accepts messages");
+            LOG.warn("The outbox is full; no changes are read until its receiver accepts messages");
         }
         while (!hasRoom()) {
             if (!feed.pause()) {
@@ -139,16 +141,17 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         view.close();
     }
 
-    /** Keeps the likes of posts and the settings that the rules look up. */
+    /** Keeps the activities and the settings that the rules look up. */
     private static List<FeedLine> relevant(List<FeedLine> changes) {
         return changes.stream()
-                .filter(line -> line.change().key().subject().isLikesOfPost()
-                        || NotificationRules.SETTINGS.contains(
-                                line.change().key().subject().relation()))
+                .filter(line -> {
+                    Relation relation = line.change().key().subject().relation();
+                    return Activity.covers(relation) || NotificationRules.SETTINGS.contains(relation);
+                })
                 .toList();
     }
 
-    private void onDeltas(List<LikeDelta> deltas, MaterializedView.Batch batch) {
+    private void onDeltas(List<Delta> deltas, MaterializedView.Batch batch) {
         long now = clock.millis();
         NotificationRules rules = new NotificationRules(
                 policy,
@@ -166,35 +169,36 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         if (!isExport) {
             rules.start(0);
         }
-        deltas.stream().filter(delta -> delta.delta() != 0).forEach(delta -> apply(delta, rules));
+        deltas.forEach(delta -> apply(delta, rules));
         if (isExport || feed.isCaughtUp()) {
             caughtUpAtMillis = now;
         }
-        // After downtime, the unlike of a held like may be anywhere in the backlog.
+        // After downtime, the retraction of a held activity may be anywhere in the backlog.
         if (!isExport && (feed.isCaughtUp() || now - caughtUpAtMillis >= CATCH_UP_MAX.toMillis())) {
             rules.processDue(TIMERS_PER_BATCH, this::hasRoom);
         }
         timersFromMillis = rules.finish();
     }
 
-    private static void apply(LikeDelta delta, NotificationRules rules) {
+    private static void apply(Delta delta, NotificationRules rules) {
         RegisterChange change = delta.change();
-        String post = change.key().subject().id();
-        long sinceMillis = change.key().isBase() ? 0 : change.since().millis();
-        rules.countChanged(
-                post, change.context().postAuthor(), delta.count() - delta.delta(), delta.count(), sinceMillis);
-        if (!change.key().isBase()) {
-            rules.likeChanged(
-                    post, change.key().element(), change.context().postAuthor(), delta.delta() > 0, sinceMillis);
+        if (change.key().subject().isLikesOfPost() && delta.delta() != 0) {
+            rules.countChanged(
+                    change.key().subject().id(),
+                    change.context().postAuthor(),
+                    delta.count() - delta.delta(),
+                    delta.count(),
+                    change.key().isBase() ? 0 : change.since().millis());
         }
+        Activity.between(delta.before(), change).forEach(rules::apply);
     }
 
     private void count(Outcome outcome) {
-        if (outcome == Outcome.NO_AUTHOR && likes.get(outcome).count() == 0) {
-            LOG.warn(
-                    "Likes of posts without an author produce no notification. Set it with PUT /v1/posts/POST/settings");
+        if (outcome == Outcome.NO_AUTHOR && outcomes.get(outcome).count() == 0) {
+            LOG.warn("Nobody is notified of likes and comments of a post without an author. Set it with PUT"
+                    + " /v1/posts/POST/settings");
         }
-        likes.get(outcome).increment();
+        outcomes.get(outcome).increment();
     }
 
     private boolean hasRoom() {

@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
 /** {@code likewise notify}. */
 @Command(
         name = "notify",
-        description = "Notifies authors of new likes, by webhook. Each post gets one notification, which is"
-                + " updated as more likes arrive. Needs the scope events:everything.",
+        description = "Notifies users of new likes, comments, replies and followers, by webhook. Each notification is"
+                + " updated as more arrive. Needs the scope events:everything.",
         footer = {
             "",
-            "The command runs until Ctrl-C, and needs the scope events:everything. Run one for the whole cluster. Likes"
+            "The command runs until Ctrl-C, and needs the scope events:everything. Run one for the whole cluster. Changes"
                     + " from before its first start make no messages. After a restart with the same --data, no"
                     + " message is lost. A webhook may get one twice, with the same webhook-id.",
             "",
@@ -41,7 +41,8 @@ public final class NotifyCommand extends ConsumerCommand {
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "The directory for its copy of the likes and for undelivered messages.")
+            description =
+                    "The directory for its copy of the likes, follows and comment statuses, and for undelivered messages.")
     Path data;
 
     @Mixin
@@ -57,7 +58,7 @@ public final class NotifyCommand extends ConsumerCommand {
             names = "--hold",
             paramLabel = "TIME",
             defaultValue = "10s",
-            description = "How long a like waits, so that an unlike can cancel it (default: 10s).")
+            description = "How long a like, comment or follow waits, so that its removal can cancel it (default: 10s).")
     Duration hold;
 
     @Option(
@@ -71,7 +72,7 @@ public final class NotifyCommand extends ConsumerCommand {
             names = "--age-max",
             paramLabel = "TIME",
             defaultValue = "24h",
-            description = "Do not notify of likes that are older than this (default: 24h).")
+            description = "Do not notify of anything that is older than this (default: 24h).")
     Duration ageMax;
 
     @Option(
@@ -85,7 +86,8 @@ public final class NotifyCommand extends ConsumerCommand {
             names = "--sums-above",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Send only totals to a recipient with more likes per minute than this (default: 1000).")
+            description = "Send only totals of likes and followers to a recipient with more activities per minute than"
+                    + " this (default: 1000).")
     int sumsAbove;
 
     @Option(
@@ -99,7 +101,7 @@ public final class NotifyCommand extends ConsumerCommand {
             names = "--outbox-max",
             paramLabel = "N",
             defaultValue = "1000000",
-            description = "Pause reading likes while this many messages are undelivered (default: 1000000).")
+            description = "Pause reading changes while this many messages are undelivered (default: 1000000).")
     int outboxMax;
 
     @Override

@@ -86,20 +86,18 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
 
     /** A write at the current time, which is not in the feed yet. */
     FeedLine change(RegisterKey key, int weight, String author, Instant since) {
+        return change(key, weight, 0, Content.NONE, Context.ofLike(author), since);
+    }
+
+    FeedLine change(RegisterKey key, int weight, int kind, Content content, Context context, Instant since) {
         version = HybridTimestamp.max(version.next(), HybridTimestamp.ofMicros(now.toEpochMilli() * 1000));
         HybridTimestamp date = HybridTimestamp.ofMicros(since.toEpochMilli() * 1000);
         return new FeedLine(
-                "",
-                new RegisterChange(
-                        "",
-                        0,
-                        key,
-                        weight,
-                        0,
-                        Content.NONE,
-                        date,
-                        new Stamp(version, REPLICA),
-                        Context.ofLike(author)));
+                "", new RegisterChange("", 0, key, weight, kind, content, date, new Stamp(version, REPLICA), context));
+    }
+
+    void write(FeedLine line) {
+        feed.add(line);
     }
 
     void write(RegisterKey key, int weight, String author, Instant since) {
@@ -189,8 +187,8 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
         return List.copyOf(shown.values());
     }
 
-    double likes(String outcome) {
-        return meters.get("likewise.notify.likes")
+    double outcomes(String outcome) {
+        return meters.get("likewise.notify.activities")
                 .tag("outcome", outcome)
                 .counter()
                 .count();

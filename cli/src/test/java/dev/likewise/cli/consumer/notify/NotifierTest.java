@@ -109,7 +109,7 @@ class NotifierTest {
         unlike("alice");
         stage.pass(ofHours(2));
         assertThat(stage.received).isEmpty();
-        assertThat(stage.likes("canceled")).isEqualTo(1);
+        assertThat(stage.outcomes("canceled")).isEqualTo(1);
 
         like("alice");
         stage.pass(HOLD);
@@ -169,7 +169,7 @@ class NotifierTest {
         assertThat(stage.received)
                 .extracting(message -> message.text("type") + " " + message.number("likes"))
                 .containsExactly("likes 167", "milestone 1000", "sum 2", "milestone 10000", "likes 1000", "sum 9000");
-        assertThat(stage.texts()).endsWith("Your posts got 9,000 more likes");
+        assertThat(stage.texts()).endsWith("You got 9,000 more likes");
         assertThat(received("sum")).allMatch(sum -> sum.texts("names").isEmpty() && !sum.has("post"));
     }
 
@@ -184,7 +184,7 @@ class NotifierTest {
         stage.like("p2", "alice", "ann");
         stage.pass(HOLD);
 
-        assertThat(stage.texts()).endsWith("Your posts got 2 more likes", "alice liked your post");
+        assertThat(stage.texts()).endsWith("You got 2 more likes", "alice liked your post");
     }
 
     @Test
@@ -202,7 +202,7 @@ class NotifierTest {
         stage.pass(ofHours(1));
 
         assertThat(received("likes")).hasSize(20);
-        assertThat(stage.texts()).endsWith("Your posts got 101 more likes");
+        assertThat(stage.texts()).endsWith("You got 101 more likes");
     }
 
     @Test
@@ -259,7 +259,6 @@ class NotifierTest {
     void ineligibleLikesDoNotNotify() {
         like("ann");
         stage.like("p2", "bob", "");
-        stage.write(new RegisterKey(Subject.likesOfComment("c1"), "bob"), 1, "ann", stage.now());
         stage.write(RegisterKey.like("p1", "imported"), 1, "ann", stage.now().minus(ofHours(25)));
         stage.write(
                 new RegisterKey(new Subject(Relation.named("shares", Relation.IdType.POST), "p1"), "bob"),
@@ -270,7 +269,7 @@ class NotifierTest {
         stage.pass(ofHours(1));
 
         assertThat(stage.received).isEmpty();
-        assertThat(List.of("own", "no_author", "old")).allMatch(outcome -> stage.likes(outcome) == 1);
+        assertThat(List.of("own", "no_author", "old")).allMatch(outcome -> stage.outcomes(outcome) == 1);
     }
 
     @Test
@@ -313,7 +312,7 @@ class NotifierTest {
         unlike("bob");
         like("bob");
         stage.pass(ofMinutes(1));
-        assertThat(stage.texts()).endsWith("bob and 1 other liked your post");
+        assertThat(stage.texts()).hasSize(3).endsWith("bob liked your post");
     }
 
     @Test
@@ -340,7 +339,7 @@ class NotifierTest {
         assertThat(stage.received)
                 .extracting(message -> message.text("post") + " " + message.text("type"))
                 .containsExactlyInAnyOrder("some-2 likes", "some-2 milestone", "likes-1 milestone", "stones-1 likes");
-        assertThat(stage.likes("switched_off")).isEqualTo(3);
+        assertThat(stage.outcomes("switched_off")).isEqualTo(3);
     }
 
     @Test

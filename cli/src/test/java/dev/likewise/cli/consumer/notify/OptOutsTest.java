@@ -1,5 +1,6 @@
 package dev.likewise.cli.consumer.notify;
 
+import static dev.likewise.notifications.Notification.MessageType.LIKES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,22 +28,22 @@ class OptOutsTest {
     @Test
     void newFileAppliesImmediatelyAndAnUnusableOneIsIgnored() throws IOException {
         OptOuts.File file = NotifyCommand.openOffFile(replace("ann\n"));
-        assertThat(file.current().likes("ann", "p1")).isTrue();
+        assertThat(file.current().has("ann", LIKES, "p1")).isTrue();
 
         replace("bob\r\n");
-        assertThat(file.current().likes("ann", "p1")).isFalse();
+        assertThat(file.current().has("ann", LIKES, "p1")).isFalse();
         assertThat(file.isUnusable()).isFalse();
 
         replace("ann\tlike\n");
         for (int look = 0; look < 2; look++) {
-            assertThat(file.current().likes("bob", "p1")).isTrue();
+            assertThat(file.current().has("bob", LIKES, "p1")).isTrue();
             assertThat(file.isUnusable()).isTrue();
         }
         Files.delete(dir.resolve("off"));
-        assertThat(file.current().likes("bob", "p1")).isTrue();
+        assertThat(file.current().has("bob", LIKES, "p1")).isTrue();
 
         replace("");
-        assertThat(file.current().likes("bob", "p1")).isFalse();
+        assertThat(file.current().has("bob", LIKES, "p1")).isFalse();
         assertThat(file.isUnusable()).isFalse();
     }
 

@@ -2,8 +2,8 @@ package dev.likewise.kafka.streams;
 
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.kafka.Register;
 import dev.likewise.kafka.Topic;
+import dev.likewise.kafka.streams.Emitted.ActivityChanged;
 import dev.likewise.kafka.streams.Emitted.CountChanged;
 import dev.likewise.kafka.streams.Emitted.ForAuthor;
 import dev.likewise.kafka.streams.Emitted.Output;
@@ -32,6 +32,7 @@ final class AuthorStage extends Stage<ForAuthor> {
     private static final String TOTALS = "author-totals";
     private static final String NOTIFICATIONS = "notifications";
     private static final Duration TICK = Duration.ofMillis(200);
+    private static final Duration CATCH_UP_MAX = Duration.ofMinutes(1);
     private static final int TIMERS_PER_TICK = 10_000;
 
     record AuthorCount(String author, long count) {}
@@ -65,9 +66,11 @@ final class AuthorStage extends Stage<ForAuthor> {
         store = new RuleStore(context.getStateStore(NOTIFICATIONS));
         optOuts = optOutFile.get();
         timersFromMillis = 0;
+        // After downtime, the retraction of a held activity may still be on its way through the earlier stages.
+        long caughtUpAtMillis = now() + Math.min(policy.hold().toMillis(), CATCH_UP_MAX.toMillis());
         every(TICK, () -> {
             optOuts = optOutFile.get();
-            run(rules -> rules.processDue(TIMERS_PER_TICK, () -> true));
+            run(rules -> rules.processDue(TIMERS_PER_TICK, () -> now() >= caughtUpAtMillis));
         });
     }
 
@@ -76,15 +79,10 @@ final class AuthorStage extends Stage<ForAuthor> {
         String author = input.key();
         if (input.value() instanceof CountChanged change) {
             countChanged(author, change);
+        } else if (input.value() instanceof ActivityChanged change) {
+            run(rules -> rules.apply(change.activity()));
         } else if (input.value() instanceof RegisterChanged change) {
-            Register register = change.register();
-            boolean isPresent = register.weight() > 0;
-            if (register.key().subject().isLikesOfPost()) {
-                run(rules -> rules.likeChanged(
-                        register.subject(), register.element(), author, isPresent, register.sinceMillis()));
-            } else {
-                store.set(register.key(), isPresent);
-            }
+            store.set(change.register().key(), change.register().weight() > 0);
         }
     }
 

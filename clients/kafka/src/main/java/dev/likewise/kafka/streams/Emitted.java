@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.likewise.kafka.Register;
 import dev.likewise.kafka.Topic;
+import dev.likewise.notifications.Activity;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -38,6 +39,7 @@ sealed interface Emitted {
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
     @JsonSubTypes({
         @JsonSubTypes.Type(value = CountChanged.class, name = "count"),
+        @JsonSubTypes.Type(value = ActivityChanged.class, name = "activity"),
         @JsonSubTypes.Type(value = RegisterChanged.class, name = "register")
     })
     sealed interface ForAuthor extends Emitted {}
@@ -45,6 +47,9 @@ sealed interface Emitted {
     /** The count of one of the author's posts has changed. Someone else's post has the count 0. */
     record CountChanged(String post, long before, long after, long newestMillis) implements ForAuthor {}
 
-    /** A like of one of the author's posts, or one of the author's settings, was added or removed. */
+    /** An activity whose recipient is the author. */
+    record ActivityChanged(Activity activity) implements ForAuthor {}
+
+    /** One of the author's settings was added or removed. */
     record RegisterChanged(Register register) implements ForAuthor {}
 }

@@ -1,15 +1,21 @@
 package dev.likewise.kafka.streams;
 
+import dev.likewise.crdt.Relation;
 import dev.likewise.kafka.Json;
 import dev.likewise.kafka.Topic;
 import dev.likewise.kafka.streams.Emitted.ForAuthor;
 import dev.likewise.kafka.streams.Emitted.Output;
 import dev.likewise.kafka.streams.Emitted.PostDelta;
+import dev.likewise.kafka.streams.Emitted.RegisterChanged;
 import dev.likewise.notifications.OptOuts;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
@@ -82,10 +88,19 @@ final class LikesTopology {
                 stage, Named.as(name), stores.stream().map(StoreBuilder::name).toArray(String[]::new));
     }
 
+    @SuppressWarnings("removal") // The only abstract method of StreamPartitioner is deprecated.
     private static <T> KStream<String, T> shuffle(String name, Class<T> type, KStream<String, Emitted> stream) {
         return only(type, stream)
-                .repartition(
-                        Repartitioned.with(Serdes.String(), Json.serde(type)).withName(name));
+                .repartition(Repartitioned.with(Serdes.String(), Json.serde(type))
+                        .withName(name)
+                        .withStreamPartitioner((topic, key, value, count) -> partitions(value, count)));
+    }
+
+    /** A block goes to all partitions, because it applies to every recipient under the blocker's posts. */
+    private static Optional<Set<Integer>> partitions(Object value, int count) {
+        return value instanceof RegisterChanged change && change.register().relation() == Relation.BLOCKS.id()
+                ? Optional.of(IntStream.range(0, count).boxed().collect(Collectors.toSet()))
+                : Optional.empty();
     }
 
     private static <T> KStream<String, T> only(Class<T> type, KStream<String, Emitted> stream) {

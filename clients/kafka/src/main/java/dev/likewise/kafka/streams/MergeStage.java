@@ -3,6 +3,7 @@ package dev.likewise.kafka.streams;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.likewise.crdt.RegisterChange.Context;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.kafka.FeedPartition;
 import dev.likewise.kafka.FeedRecord;
@@ -154,8 +155,9 @@ final class MergeStage extends Stage<byte[]> {
                 || row.generation() < generation
                 || Register.PRECEDENCE.compare(received, row.register()) >= 0) {
             Register before = row == null ? received.removed() : row.register();
-            // The row remembers which author has been told of the like.
-            Register stored = before.weight() > 0 ? received.withContext(before.context()) : received;
+            // The row remembers who has been told of it. For a comment, each new status decides that again.
+            boolean hasNewStatus = Relation.of(received.relation()).holdsComments() && before.kind() != received.kind();
+            Register stored = before.weight() > 0 && !hasNewStatus ? received.withContext(before.context()) : received;
             rows.put(id, new Row(stored, generations.size(), now()));
             publish(before, received, cause);
         }

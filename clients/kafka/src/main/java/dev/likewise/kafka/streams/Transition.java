@@ -10,9 +10,11 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.kafka.Json;
 import dev.likewise.kafka.Register;
 import dev.likewise.kafka.Topic;
+import dev.likewise.kafka.streams.Emitted.ActivityChanged;
 import dev.likewise.kafka.streams.Emitted.Output;
 import dev.likewise.kafka.streams.Emitted.PostDelta;
 import dev.likewise.kafka.streams.Emitted.RegisterChanged;
+import dev.likewise.notifications.Activity;
 import dev.likewise.notifications.NotificationRules;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -33,7 +35,7 @@ record Transition(Register before, Register after, String cause) {
     /**
      * Passes on the resulting records with their keys.
      *
-     * @param notifies whether likes are also sent to the posts' authors
+     * @param notifies whether activities are also sent to their recipients
      */
     void emit(String eventId, boolean notifies, BiConsumer<String, Emitted> out) {
         RegisterKey key = after.key();
@@ -55,11 +57,11 @@ record Transition(Register before, Register after, String cause) {
             if (isToggled || (after.weight() > 0 && hour(before) != hour(after))) {
                 out.accept(subject, postDelta(key));
             }
-            // An unlike goes to the author who was told of the like.
-            String author = (after.weight() > 0 ? after : before).context().postAuthor();
-            if (notifies && isToggled && !author.isEmpty()) {
-                out.accept(author, new RegisterChanged(after));
-            }
+        }
+        if (notifies) {
+            Activity.between(before.withoutValue(), after.withoutValue()).stream()
+                    .filter(activity -> !activity.recipient().isEmpty())
+                    .forEach(activity -> out.accept(activity.recipient(), new ActivityChanged(activity)));
         }
     }
 

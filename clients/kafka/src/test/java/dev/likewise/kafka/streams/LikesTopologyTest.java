@@ -370,6 +370,56 @@ class LikesTopologyTest {
                 .containsExactly("user ann", "proofs user-3d30f595070e858a9573e432377bea27");
     }
 
+    private static Register reply(String id, Comment.CommentStatus status, long rank, Context context) {
+        Register at = register(Relation.REPLY, "c1", id, 1, 0);
+        boolean isDeleted = status == Comment.CommentStatus.DELETED;
+        return new Register(
+                at.relation(),
+                "c1",
+                id,
+                1,
+                status.kind(),
+                rank,
+                isDeleted ? null : "bob",
+                isDeleted ? null : JsonNodeFactory.instance.objectNode().put("text", "Private words"),
+                context,
+                at.sinceMicros(),
+                at.version(),
+                0);
+    }
+
+    private void pass(Duration time) {
+        driver.advanceWallClockTime(time);
+        settle();
+    }
+
+    @Test
+    void retractionReachesThoseWhoWereToldOfTheApproval() {
+        Context context = new Context("p", "writer", "ann", "", "");
+        send(FeedRecord.Type.CHANGED, reply("c2", Comment.CommentStatus.PENDING, 1, Context.NONE));
+        pass(Duration.ofMinutes(1));
+        assertThat(readers.values(Topic.NOTIFICATIONS)).isEmpty();
+
+        send(
+                FeedRecord.Type.CHANGED,
+                reply("c2", Comment.CommentStatus.VISIBLE, 8, context),
+                reply("c2", Comment.CommentStatus.VISIBLE, 9, Context.NONE));
+        pass(Duration.ofMinutes(1));
+        assertThat(Stage.take(
+                        driver.<byte[], byte[]>getKeyValueStore("notifications").all(), 100))
+                .isNotEmpty()
+                .noneMatch(row -> new String(row.value, UTF_8).contains("Private"));
+        send(FeedRecord.Type.CHANGED, reply("c2", Comment.CommentStatus.DELETED, Body.FINAL, Context.NONE));
+        pass(Duration.ofMinutes(2));
+
+        assertThat(readers.fields(Topic.NOTIFICATIONS, "recipient", "type", "revision", "withdrawn", "text"))
+                .containsExactlyInAnyOrder(
+                        "ann replies 1 false bob replied to your comment",
+                        "writer comments 1 false bob commented on your post",
+                        "ann replies 2 true",
+                        "writer comments 2 true");
+    }
+
     @Test
     void malformedRecordsBecomeDeadLetters() {
         String valid = new String(
@@ -388,6 +438,7 @@ class LikesTopologyTest {
                 valid.replace("\"weight\":1,", ""),
                 valid.replace("\"weight\":1", "\"weight\":2"),
                 valid.replace("\"relation\":1", "\"relation\":8"),
+                valid.replace("\"kind\":0", "\"kind\":99"),
                 valid.replace("bad", "b".repeat(200)));
         malformed.forEach(value -> input.pipeInput(value.getBytes(UTF_8)));
         input.pipeInput("key", (byte[]) null);

@@ -166,9 +166,14 @@ final class Deployment implements AutoCloseable {
     }
 
     Program gateway(Program... nodes) throws IOException {
+        return gateway(List.of(), nodes);
+    }
+
+    Program gateway(List<String> settings, Program... nodes) throws IOException {
         Program gateway = program("gateway", ROOT.resolve("likewise"));
         gateway.with(LenientSettings.forGateway(
                 "gateway", "--region=us", "--http=" + gateway.http, "--admin=" + gateway.admin));
+        settings.forEach(gateway::with);
         Stream.of(nodes)
                 .forEach(node -> gateway.with("--cell-url=" + node.name.split("-")[0] + "=http://" + node.admin));
         return gateway.start().awaitReady();

@@ -83,7 +83,9 @@ class PipelineTest {
                 likes.as("zoë").relation("follows").add("writer");
                 likes.as("zoë").comments("p").add("Lovely");
                 deployment.eventually(() -> {
-                    assertThat(readers.fields(Topic.NOTIFICATIONS, "text")).containsExactly("zoë liked your post");
+                    assertThat(readers.fields(Topic.NOTIFICATIONS, "text"))
+                            .containsExactlyInAnyOrder(
+                                    "zoë liked your post", "zoë followed you", "zoë commented on your post");
                     assertThat(readers.fields(Topic.RELATION_EVENTS, "user", "relation", "target"))
                             .containsExactly("zoë follows writer");
                     assertThat(readers.fields(Topic.COMMENT_EVENTS, "post", "author", "text"))

@@ -113,8 +113,8 @@ public final class ImportCommand extends ClientCommand {
 
     @Option(
             names = "--merge",
-            description = "Import the archive of another cluster although this one has likes, as after a restore or an"
-                    + " interrupted rebuild.")
+            description = "Import a dump of Kafka or the archive of another cluster although this cluster has likes, as"
+                    + " after a restore or an interrupted rebuild.")
     boolean merge;
 
     @Option(names = "--until", paramLabel = "DATE", description = "Ignore what was archived after this time.")
@@ -150,7 +150,6 @@ public final class ImportCommand extends ClientCommand {
         if (until != null && !archived) {
             throw Failure.usage("--until is only for an archive: specify a directory, or s3://BUCKET/PREFIX");
         }
-        rejectUnless(archived, "without an archive", "--merge");
         rejectUnless(!archived, "with an archive", "--relation");
         rejectUnless(input.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
         Path file = Path.of(input);
@@ -174,6 +173,7 @@ public final class ImportCommand extends ClientCommand {
                 copyInput(source);
             }
             isRebuild = archived || KafkaDump.isOne(source);
+            rejectUnless(isRebuild, "without an archive or a dump of Kafka", "--merge");
             if (isRebuild) {
                 rejectUnless(false, "with a dump of Kafka", "--relation");
                 Path dump = directory.resolve("rebuilt");
@@ -241,7 +241,7 @@ public final class ImportCommand extends ClientCommand {
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
             Instant last = ArchiveOptions.isArchive(input)
                     ? readArchive(registers, target, output)
-                    : KafkaDump.read(source, registers::merge);
+                    : readKafkaDump(source, registers, target);
             DumpConverter lines =
                     new DumpConverter(line -> out.append(line.toFileJson()).append('\n'));
             registers.writeTo(lines);
@@ -264,6 +264,15 @@ public final class ImportCommand extends ClientCommand {
                         limit,
                         output::note,
                         output::progress);
+    }
+
+    /** A dump does not name its cluster, and a rehearsal must not reach production by mistake. */
+    private Instant readKafkaDump(Path file, MergedRegisters registers, CellNodes target) throws IOException {
+        if (!merge && !check && hasLikes(target.parts().get(0).feed(ChangeFeed.Content.LIKES, false))) {
+            throw Failure.rejected("this cluster already has likes: correct --admin, or use --merge to add the dump's"
+                    + " likes and erasures permanently, as after an interrupted rebuild");
+        }
+        return KafkaDump.read(file, registers::merge);
     }
 
     private void requireOwnOrEmpty(CellNodes.Part target, String cursor) {

@@ -289,19 +289,20 @@ class ImportSafetyTest {
                 feedLine(erasure.formatted("proofs", Ids.pseudonym("user", "returned")), 2),
                 feedLine(erasure.formatted("user", "erasing"), 2));
 
-        assertThat(forum.ok("import", file).out()).containsPattern("erased user or post +2");
+        assertThat(forum.ok("import", file, "--merge").out()).containsPattern("erased user or post +2");
         assertThat(likers()).containsExactly("innocent", "returned");
+        assertThat(forum.run("import", file).err()).contains("already has likes", "--merge");
     }
 
     @Test
     void aDamagedDumpOfKafkaImportsNothing() throws IOException {
         String like = feedLine("\"post\":\"" + post + "\",\"liked\":true,\"user\":\"ann\"", 1);
-        assertThat(forum.run("import", kafkaDump(like, "{}")).err()).contains("line 3 is damaged");
+        assertThat(forum.run("import", kafkaDump(like, "{}"), "--merge").err()).contains("line 3 is damaged");
 
         Path file = Path.of(kafkaDump(like));
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(whole, whole.length - 4));
-        assertThat(forum.run("import", file.toString()).err()).contains("truncated");
+        assertThat(forum.run("import", file.toString(), "--merge").err()).contains("truncated");
         assertThat(likers()).isEmpty();
     }
 

@@ -52,9 +52,15 @@ public record RegisterChange(
      * @param parentAuthor for a reply, the author of its top-level comment
      * @param replyToAuthor for a reply to a reply, the author of that reply
      * @param commentAuthor for a like of a comment or reply, its author
+     * @param parentStatus for a reply, the status of its top-level comment, which hides the reply if it is hidden itself
      */
     public record Context(
-            String post, String postAuthor, String parentAuthor, String replyToAuthor, String commentAuthor) {
+            String post,
+            String postAuthor,
+            String parentAuthor,
+            String replyToAuthor,
+            String commentAuthor,
+            String parentStatus) {
         public static final Context NONE = ofLike("");
 
         /** Replaces {@code null} with the empty string. */
@@ -64,15 +70,16 @@ public record RegisterChange(
             parentAuthor = Objects.requireNonNullElse(parentAuthor, "");
             replyToAuthor = Objects.requireNonNullElse(replyToAuthor, "");
             commentAuthor = Objects.requireNonNullElse(commentAuthor, "");
+            parentStatus = Objects.requireNonNullElse(parentStatus, "");
         }
 
         /** Returns the context of a like of a post. */
         public static Context ofLike(String postAuthor) {
-            return new Context("", postAuthor, "", "", "");
+            return new Context("", postAuthor, "", "", "", "");
         }
 
         public Context withoutAuthors() {
-            return new Context(post, "", "", "", "");
+            return new Context(post, "", "", "", "", "");
         }
     }
 

@@ -134,7 +134,8 @@ public sealed interface Change {
                         line.path("post_author").asText(),
                         line.path("parent_author").asText(),
                         line.path("reply_to_author").asText(),
-                        line.path("comment_author").asText()),
+                        line.path("comment_author").asText(),
+                        line.path("parent_status").asText()),
                 metadata);
     }
 

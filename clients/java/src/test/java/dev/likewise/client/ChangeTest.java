@@ -51,7 +51,7 @@ class ChangeTest {
                 VERSION,
                 relation == Relation.LIKE
                         ? Context.ofLike("author")
-                        : relation.isNamed() ? Context.NONE : new Context("post", "a", "b", "c", "d"));
+                        : relation.isNamed() ? Context.NONE : new Context("post", "a", "b", "c", "d", "e"));
 
         String line = new String(ChangeLines.encode(List.of(change)), StandardCharsets.UTF_8);
 

@@ -18,6 +18,7 @@ import java.util.Set;
  *
  * @param register identifies the like, comment or follow
  * @param target what the recipient's message is about: a post, the top-level comment of a thread, or a liked comment
+ * @param threadAuthor for a reply, the author of its top-level comment
  * @param comment the comment that the actor has written or liked
  * @param sinceMillis the date of the register. Its version would not do, because an import gives old data a new one.
  * @param order the packed time of the write, by which names are listed whatever the order of their arrival
@@ -31,12 +32,17 @@ public record Activity(
         String target,
         String post,
         String postAuthor,
+        String threadAuthor,
         String comment,
         long sinceMillis,
         long order) {
     private static final Relation FOLLOWS = Relation.named("follows", Relation.IdType.USER);
     private static final Set<Integer> APPROVABLE =
             Set.of(CommentStatus.PENDING.kind(), CommentStatus.FILTERED.kind(), CommentStatus.RESTRICTED.kind());
+
+    /** The values of {@link Context#parentStatus} under which others can see a reply. */
+    private static final Set<String> OPEN_THREADS =
+            Set.of("", CommentStatus.VISIBLE.label(), CommentStatus.DELETED.label());
 
     /** Whether others can see the activity. */
     public enum State {
@@ -66,7 +72,9 @@ public record Activity(
         if (old != current && old != State.GONE && current != State.VISIBLE) {
             activities.addAll(of(before, State.GONE));
         }
-        if (old != current && current != State.GONE) {
+        if (old != current
+                && current != State.GONE
+                && OPEN_THREADS.contains(after.context().parentStatus())) {
             activities.addAll(of(after, current));
         }
         return activities;
@@ -102,6 +110,7 @@ public record Activity(
                         type == MessageType.COMMENTS ? post : subject,
                         post,
                         context.postAuthor(),
+                        context.parentAuthor(),
                         isComment ? key.element() : type == MessageType.COMMENT_LIKES ? subject : "",
                         change.since().millis(),
                         change.version().time().packed())));

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Decides who gets which message, and when. An instance serves one batch at one point in time. It only modifies rows
@@ -234,7 +235,9 @@ public final class NotificationRules {
         Activity activity = row.activity;
         MessageType type = activity.type();
         boolean isOff = off.has(activity.recipient(), type, activity.post());
-        if (isOff || isHidden(activity.actor(), activity.recipient(), activity.postAuthor())) {
+        if (isOff
+                || isHidden(activity.actor(), activity.recipient(), activity.postAuthor())
+                || isThreadHidden(activity)) {
             outcomes.accept(isOff ? Outcome.SWITCHED_OFF : Outcome.BLOCKED);
             retract(row);
             return;
@@ -340,12 +343,18 @@ public final class NotificationRules {
                 recipient.queue.add(message.id);
             }
             List<Long> sent = recipient.sentAtMillis;
-            if (sent.size() + recipient.queue.indexOf(message.id) >= policy.messagesPerHour()) {
+            int ahead = recipient.queue.indexOf(message.id);
+            if (now - recipient.summedAtMillis >= HOUR_MILLIS) {
+                // The last slot is still reserved for the summary.
+                ahead = message.type == MessageType.SUM ? 0 : ahead + 1;
+            }
+            if (sent.size() + ahead >= policy.messagesPerHour()) {
                 message.dueMillis = sent.isEmpty() ? now + MINUTE_MILLIS : sent.get(0) + HOUR_MILLIS;
                 return;
             }
             out.accept(next);
             sent.add(now);
+            recipient.summedAtMillis = message.type == MessageType.SUM ? now : recipient.summedAtMillis;
             message.revision = next.revision();
             message.sentContent = next.content();
             message.unsent.clear();
@@ -447,6 +456,14 @@ public final class NotificationRules {
                 || (!postAuthor.isEmpty()
                         && !postAuthor.equals(recipient)
                         && isListed(Relation.BLOCKS, postAuthor, actor));
+    }
+
+    /** A block hides a user's comment together with everybody's replies to it. */
+    private boolean isThreadHidden(Activity reply) {
+        return !reply.threadAuthor().isEmpty()
+                && !reply.threadAuthor().equals(reply.recipient())
+                && Stream.of(reply.recipient(), reply.postAuthor())
+                        .anyMatch(user -> !user.isEmpty() && isListed(Relation.BLOCKS, user, reply.threadAuthor()));
     }
 
     private boolean isListed(Relation list, String owner, String user) {

@@ -85,6 +85,9 @@ abstract sealed class Row {
         /** The ids of the messages that the limit has delayed, in the order in which they are sent. */
         List<String> queue = new ArrayList<>();
 
+        /** When the summary was last sent. */
+        long summedAtMillis;
+
         int waitingMessages;
         /** How many of the waiting messages are about comments or replies. */
         int waitingCommentMessages;

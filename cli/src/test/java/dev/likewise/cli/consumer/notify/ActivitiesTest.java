@@ -112,7 +112,7 @@ class ActivitiesTest {
     }
 
     private Written comment(String post, String id, String author) {
-        return new Written(Subject.comments(post), id, author, new Context(post, "ann", "", "", ""));
+        return new Written(Subject.comments(post), id, author, new Context(post, "ann", "", "", "", ""));
     }
 
     private Written reply(String id, String author, String parentAuthor, String replyToAuthor) {
@@ -120,7 +120,7 @@ class ActivitiesTest {
                 Subject.replies("by-" + parentAuthor),
                 id,
                 author,
-                new Context("p1", "ann", parentAuthor, replyToAuthor, ""));
+                new Context("p1", "ann", parentAuthor, replyToAuthor, "", ""));
     }
 
     private void likeComment(String user, String commentAuthor, int weight) {
@@ -129,7 +129,7 @@ class ActivitiesTest {
                 weight,
                 0,
                 Content.NONE,
-                weight == 0 ? Context.NONE : new Context("p1", "ann", "", "", commentAuthor),
+                weight == 0 ? Context.NONE : new Context("p1", "ann", "", "", commentAuthor, ""),
                 stage.now()));
     }
 
@@ -344,7 +344,7 @@ class ActivitiesTest {
         stage.pass(ofMinutes(5));
         reply.moderate(FILTERED);
         // Ann has deleted her comment, but is still the post's author.
-        reply.context = new Context("p1", "ann", "", "", "");
+        reply.context = new Context("p1", "ann", "", "", "", "");
         reply.moderate(VISIBLE);
         stage.pass(ofHours(1));
 
@@ -447,6 +447,30 @@ class ActivitiesTest {
 
         assertThat(received("recipient", "type", "post"))
                 .containsExactlyInAnyOrder("ann comments p2", "bob comment_likes p1", "cy replies p1");
+    }
+
+    @Test
+    void replyInAThreadThatTheRecipientCannotSeeNotifiesNobody() {
+        Written underHidden = reply("r1", "troll", "troll", "");
+        underHidden.context = new Context("p1", "ann", "troll", "", "", "filtered");
+        underHidden.add();
+        stage.set(new RegisterKey(new Subject(Relation.BLOCKS, "victim"), "rude"), true);
+        reply("r2", "bob", "rude", "victim").add();
+
+        stage.pass(HOLD);
+
+        assertThat(received("recipient", "comment")).containsExactlyInAnyOrder("ann r2", "rude r2");
+    }
+
+    @Test
+    void commentsDoNotTakeTheSlotOfTheSummary() {
+        for (int post = 0; post < 30; post++) {
+            comment("p" + post, "c" + post, "bob").add();
+            stage.like("p" + post, "bob", "ann");
+            stage.pass(HOLD);
+        }
+
+        assertThat(received("type")).hasSize(20).contains("sum");
     }
 
     @Test

@@ -126,7 +126,7 @@ class LikesTopologyTest {
                 body.rank(),
                 comment.author(),
                 JsonNodeFactory.instance.objectNode().put("text", comment.text()),
-                new Context("p", "writer", "", "", ""),
+                new Context("p", "writer", "", "", "", ""),
                 START.toEpochMilli() * 1_000,
                 at.version(),
                 0);
@@ -248,7 +248,7 @@ class LikesTopologyTest {
                 1,
                 "bob",
                 JsonNodeFactory.instance.objectNode().put("text", "Hi"),
-                new Context("p", "writer", "ann", "cy", ""),
+                new Context("p", "writer", "ann", "cy", "", ""),
                 at.sinceMicros(),
                 at.version(),
                 0);
@@ -395,7 +395,7 @@ class LikesTopologyTest {
 
     @Test
     void retractionReachesThoseWhoWereToldOfTheApproval() {
-        Context context = new Context("p", "writer", "ann", "", "");
+        Context context = new Context("p", "writer", "ann", "", "", "");
         send(FeedRecord.Type.CHANGED, reply("c2", Comment.CommentStatus.PENDING, 1, Context.NONE));
         pass(Duration.ofMinutes(1));
         assertThat(readers.values(Topic.NOTIFICATIONS)).isEmpty();

@@ -6,7 +6,6 @@ import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.feature.transfer.DumpValues;
 import dev.likewise.node.service.RegisterReader;
@@ -60,17 +59,24 @@ final class ChangeDescriber {
             return Context.ofLike(authorOfPost(id));
         }
         if (relation == Relation.COMMENT) {
-            return new Context(id, authorOfPost(id), "", "", "");
+            return new Context(id, authorOfPost(id), "", "", "", "");
         }
         if (relation == Relation.REPLY) {
             String post = postOf(id);
             String replyToAuthor = replyTo(register).map(this::authorOfComment).orElse("");
-            return new Context(post, authorOfPost(post), authorOfComment(id), replyToAuthor, "");
+            Optional<Comment> parent = comment(id);
+            return new Context(
+                    post,
+                    authorOfPost(post),
+                    parent.map(Comment::author).orElse(""),
+                    replyToAuthor,
+                    "",
+                    parent.map(found -> found.status().label()).orElse(""));
         }
         if (relation == Relation.COMMENT_LIKE) {
             return likedComments.computeIfAbsent(id, comment -> {
                 String post = postOf(comment);
-                return new Context(post, authorOfPost(post), "", "", authorOfComment(comment));
+                return new Context(post, authorOfPost(post), "", "", authorOfComment(comment), "");
             });
         }
         return Context.NONE;
@@ -92,13 +98,16 @@ final class ChangeDescriber {
     }
 
     private String authorOfComment(String id) {
-        Optional<Subject> location = comments.locationOf(id);
+        return comment(id).map(Comment::author).orElse("");
+    }
+
+    private Optional<Comment> comment(String id) {
         try {
-            return location.flatMap(subject -> Comment.undeleted(reader.register(new RegisterKey(subject, id))))
-                    .map(Comment::author)
-                    .orElse("");
+            return comments.locationOf(id)
+                    .map(subject -> new RegisterKey(subject, id))
+                    .flatMap(key -> reader.decodeComment(key, reader.register(key)));
         } catch (UnreadableRowException reported) {
-            return "";
+            return Optional.empty();
         }
     }
 }

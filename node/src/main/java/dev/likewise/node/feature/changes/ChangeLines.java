@@ -83,6 +83,7 @@ public final class ChangeLines {
         writeIfNotEmpty(json, "parent_author", context.parentAuthor());
         writeIfNotEmpty(json, "reply_to_author", context.replyToAuthor());
         writeIfNotEmpty(json, "comment_author", context.commentAuthor());
+        writeIfNotEmpty(json, "parent_status", context.parentStatus());
         json.writeNumberField("date_us", change.since().micros());
         json.writeStringField(
                 "at", Json.time(Instant.ofEpochMilli(change.version().time().millis())));

@@ -117,6 +117,7 @@ class CommentFeedTest {
         site.as(us, "ann").delete(post, top).is(204);
 
         assertThat(lines(us, CHANGES, "\"subject\":\"" + top))
+                .allMatch(line -> line.get("parent_status").asText().equals("deleted"))
                 .extracting(CommentFeedTest::summary)
                 .containsExactly(
                         "record_type=comment author=bob value/text=reply value/status=visible post_author=owner");

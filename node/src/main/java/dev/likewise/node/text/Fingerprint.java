@@ -8,11 +8,13 @@ import com.dynatrace.hash4j.similarity.SimilarityHashing;
 import com.ibm.icu.text.Normalizer2;
 import com.ibm.icu.text.SpoofChecker;
 import com.ibm.icu.text.UnicodeSet;
+import com.ibm.icu.text.UnicodeSetSpanner;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -34,24 +36,26 @@ public final class Fingerprint {
     /** An ideograph says about as much as three letters, and a Hangul syllable decomposes into as many. */
     private static final int LETTERS_PER_IDEOGRAPH = 3;
 
-    /** Only the beginning counts, because long texts in one language share most of their features. */
+    /** Only the beginning counts, without repetitions, because long texts in one language share most features. */
     private static final int LETTERS_MAX = 500;
 
-    /** A text is folded in pieces, because normalization is quadratic in the length of a run of combining marks. */
-    private static final int FOLDED_CHARS = 256;
+    /** A text is normalized in pieces, because normalization is quadratic in the length of a run of combining marks. */
+    private static final int PIECE_CHARS = 256;
 
     private static final SimilarityHashPolicy SIM_HASH = SimilarityHashing.fastSimHash(BITS);
     private static final Hasher64 HASH = Hashing.komihash5_0();
     private static final Normalizer2 FOLD = Normalizer2.getNFKCCasefoldInstance();
     private static final SpoofChecker LOOK_ALIKES = new SpoofChecker.Builder().build();
-    private static final UnicodeSet LETTERS = new UnicodeSet("[[:L:][:M:]-[:Inherited:]]").freeze();
+    private static final UnicodeSetSpanner OTHERS =
+            new UnicodeSetSpanner(new UnicodeSet("[^[[:L:][:M:]-[:Inherited:]]]").freeze());
 
     /** A host name in group 1, and what follows it. Starting only at the beginning of a word keeps the search fast. */
-    private static final Pattern LINK =
-            Pattern.compile("(?<![a-z0-9-])(?:https?://)?(?:www\\.)?((?:[a-z0-9-]++\\.){1,4}[a-z]{2,24})(?:/[!-~]*)?");
+    private static final Pattern LINK = Pattern.compile(
+            "(?<![a-z0-9-])(?:https?://)?(?:www\\.)?((?:[a-z0-9-]++\\.){1,4}[a-z]{2,24})(?:[/?#][!-~]{1,2000})?");
 
-    /** A price, a phone number, or a messenger's id such as {@code vx8801}. */
-    private static final Pattern PRICE_OR_CONTACT = Pattern.compile("\\p{Sc}|\\p{Nd}(?:[ -]?\\p{Nd}){5}|[a-z_]\\d{3}");
+    /** A price, a phone number, or a messenger's id such as {@code vx8801}, but not a hashtag that ends with a year. */
+    private static final Pattern PRICE_OR_CONTACT =
+            Pattern.compile("\\p{Sc}|\\p{Nd}{6}|\\p{Nd}(?:[ -]?\\p{Nd}){8}|[a-z_](?!20\\d\\d(?!\\d))\\d{3}");
 
     private final long[] bits = new long[BITS / Long.SIZE];
     private final int letters;
@@ -67,38 +71,52 @@ public final class Fingerprint {
 
     /** Returns the fingerprint of a text, or empty if it has hardly any letters. */
     public static Optional<Fingerprint> of(String text) {
-        StringBuilder folded = new StringBuilder();
-        for (int from = 0; from < text.length(); from += FOLDED_CHARS) {
-            folded.append(FOLD.normalize(text.substring(from, Math.min(text.length(), from + FOLDED_CHARS))));
-        }
-        Matcher links = LINK.matcher(folded);
-        String link = links.find() ? links.group() : "";
-        int[] written = lettersIn(links.replaceAll("$1"));
-        int[] letters = lettersIn(LOOK_ALIKES.getSkeleton(new String(written, 0, written.length)));
+        String folded = inPieces(text, FOLD::normalize);
+        // Only capitals resemble each other consistently: the Cyrillic Ve looks like B, but not like b in lowercase.
+        int[] letters = inPieces(LINK.matcher(folded).replaceAll("$1").toUpperCase(Locale.ROOT), Fingerprint::skeleton)
+                .codePoints()
+                .toArray();
 
         Set<Long> features = new HashSet<>();
         int length = 0;
-        for (int start = 0; start < letters.length; start++) {
+        for (int start = 0; start < letters.length && length < LETTERS_MAX; start++) {
             int end = start;
-            for (int covered = 0; covered < FEATURE_LETTERS && end < letters.length; end++) {
-                covered += weight(letters[end]);
+            int covered = 0;
+            while (covered < FEATURE_LETTERS && end < letters.length) {
+                covered += weight(letters[end++]);
             }
-            if (features.add(HASH.hashCharsToLong(new String(letters, start, end - start)))) {
+            if (covered < FEATURE_LETTERS
+                    || features.add(HASH.hashCharsToLong(new String(letters, start, end - start)))) {
                 length += weight(letters[start]);
             }
         }
-        if (length < FEATURE_LETTERS) {
+        if (features.isEmpty()) {
             return Optional.empty();
         }
         byte[] simHash = SIM_HASH.createHasher().compute(ElementHashProvider.ofCollection(features, Long::longValue));
+        // A host name alone may be two words without a space, as in "thank.you".
+        long linkHash = LINK.matcher(folded)
+                .results()
+                .filter(link -> link.group().length() > link.group(1).length())
+                .mapToLong(link -> HASH.hashCharsToLong(link.group()))
+                .findFirst()
+                .orElse(0);
         boolean isCommercial =
-                !link.isEmpty() || PRICE_OR_CONTACT.matcher(folded).find();
-        return Optional.of(
-                new Fingerprint(simHash, length, isCommercial, link.isEmpty() ? 0 : HASH.hashCharsToLong(link)));
+                LINK.matcher(folded).find() || PRICE_OR_CONTACT.matcher(folded).find();
+        return Optional.of(new Fingerprint(simHash, length, isCommercial, linkHash));
     }
 
-    private static int[] lettersIn(String text) {
-        return text.codePoints().filter(LETTERS::contains).limit(LETTERS_MAX).toArray();
+    private static String inPieces(String text, UnaryOperator<String> normalizer) {
+        StringBuilder result = new StringBuilder();
+        for (int from = 0; from < text.length(); from += PIECE_CHARS) {
+            result.append(normalizer.apply(text.substring(from, Math.min(text.length(), from + PIECE_CHARS))));
+        }
+        return result.toString();
+    }
+
+    /** Keeps only letters, and removes others first because the skeleton would turn digits into letters. */
+    private static String skeleton(String text) {
+        return OTHERS.deleteFrom(LOOK_ALIKES.getSkeleton(OTHERS.deleteFrom(text)));
     }
 
     private static int weight(int letter) {
@@ -115,7 +133,7 @@ public final class Fingerprint {
         return isCommercial;
     }
 
-    /** Returns whether both texts have a link, and their first links are the same. */
+    /** Returns whether both texts have a link with a scheme or a path, and the first of these are the same. */
     public boolean sharesLinkWith(Fingerprint other) {
         return linkHash != 0 && linkHash == other.linkHash;
     }

@@ -170,8 +170,8 @@ final class CommentAdmission {
 
     /** Authors may thank every commenter under their own posts with the same words. */
     private boolean isDuplicate(Draft draft, String user) {
-        boolean isDuplicate =
-                !draft.postAuthor().equals(Optional.of(user)) && duplicates.add(draft.post(), user, draft.text());
+        boolean isDuplicate = !draft.postAuthor().equals(Optional.of(user))
+                && duplicates.add(draft.post(), user, draft.key().element(), draft.text());
         if (isDuplicate) {
             events.count(CommentEvent.DUPLICATE);
         }

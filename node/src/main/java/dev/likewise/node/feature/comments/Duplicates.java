@@ -22,15 +22,23 @@ final class Duplicates {
     /** About 2.5 MB. Each new text is compared with all of them. */
     static final int REMEMBERED_MAX = 16_384;
 
-    private static final int SHORT_LETTERS = 24;
-    private static final int LONG_LETTERS = 50;
+    // The fewest letters for which a repetition is suspect, by whether it is the user's own and whether it advertises.
+    private static final int LETTERS = 60;
+    private static final int OWN_LETTERS = 32;
+    private static final int COMMERCIAL_LETTERS = 24;
+    private static final int OWN_COMMERCIAL_LETTERS = 12;
 
-    private record Seen(Fingerprint text, long postHash, long userHash, long nanos) {
+    private record Seen(Fingerprint text, long postHash, long userHash, long commentHash, long nanos) {
         boolean repeats(Seen other) {
-            boolean isSuspect = userHash == other.userHash || (text.isCommercial() && other.text.isCommercial());
+            boolean isCommercial = text.isCommercial() && other.text.isCommercial();
+            boolean sharesLink = text.sharesLinkWith(other.text);
             int letters = Math.min(text.letters(), other.text.letters());
-            return (letters >= (isSuspect ? SHORT_LETTERS : LONG_LETTERS) || text.sharesLinkWith(other.text))
-                    && text.isNear(other.text);
+            if (userHash == other.userHash) {
+                return sharesLink
+                        || (letters >= (isCommercial ? OWN_COMMERCIAL_LETTERS : OWN_LETTERS)
+                                && text.isNear(other.text));
+            }
+            return (sharesLink || letters >= (isCommercial ? COMMERCIAL_LETTERS : LETTERS)) && text.isNear(other.text);
         }
     }
 
@@ -45,12 +53,22 @@ final class Duplicates {
         this.nanos = nanos;
     }
 
-    /** Remembers a text, and returns whether it has already appeared under the maximum number of other posts. */
-    boolean add(String post, String user, String text) {
+    /**
+     * Remembers a text, and returns whether it has already appeared under the maximum number of other posts. Each of the
+     * user's own copies under the same post counts as one more.
+     *
+     * @param comment the comment's id, so that a retry or an edit is not a copy
+     */
+    boolean add(String post, String user, String comment, String text) {
         return postsMax > 0
                 && Fingerprint.of(text)
-                        .filter(print -> print.letters() >= SHORT_LETTERS || print.isCommercial())
-                        .map(print -> new Seen(print, SubjectHash.of(post), SubjectHash.of(user), nanos.getAsLong()))
+                        .filter(print -> print.letters() >= OWN_LETTERS || print.isCommercial())
+                        .map(print -> new Seen(
+                                print,
+                                SubjectHash.of(post),
+                                SubjectHash.of(user),
+                                SubjectHash.of(comment),
+                                nanos.getAsLong()))
                         .filter(this::add)
                         .isPresent();
     }
@@ -59,16 +77,20 @@ final class Duplicates {
     private boolean add(Seen fresh) {
         long number = added.getAndIncrement();
         ring.set((int) (number % REMEMBERED_MAX), fresh);
-        Set<Long> posts = new HashSet<>();
+        Set<Long> places = new HashSet<>();
         for (long older = number - 1; older >= 0 && older > number - REMEMBERED_MAX; older--) {
             Seen seen = ring.get((int) (older % REMEMBERED_MAX));
-            if (seen == null || seen.postHash == fresh.postHash) {
+            if (seen == null || seen.commentHash == fresh.commentHash) {
                 continue;
             }
             if (fresh.nanos - seen.nanos > WINDOW.toNanos()) {
                 break;
             }
-            if (fresh.repeats(seen) && posts.add(seen.postHash) && posts.size() == postsMax) {
+            boolean isElsewhere = seen.postHash != fresh.postHash;
+            if ((isElsewhere || seen.userHash == fresh.userHash)
+                    && fresh.repeats(seen)
+                    && places.add(isElsewhere ? seen.postHash : seen.commentHash)
+                    && places.size() == postsMax) {
                 return true;
             }
         }

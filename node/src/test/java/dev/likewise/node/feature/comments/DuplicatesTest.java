@@ -22,6 +22,7 @@ class DuplicatesTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Duplicates duplicates = new Duplicates(POSTS_MAX, nanos::get);
     private final Random random = new Random(1);
+    private int comments;
 
     private String vary(String template) {
         return VARIABLE.matcher(template).replaceAll(match -> {
@@ -37,10 +38,14 @@ class DuplicatesTest {
         return random.ints(count, 'a', 'z' + 1).mapToObj(Character::toString).collect(Collectors.joining());
     }
 
+    private boolean add(String post, String user, String text) {
+        return duplicates.add(post, user, "comment" + ++comments, text);
+    }
+
     /** Returns the numbers of the comments that are not held. Each is under its own post. */
-    private List<Integer> passed(int comments, IntFunction<String> user, IntFunction<String> text) {
-        return IntStream.range(0, comments)
-                .filter(i -> !duplicates.add("post" + i, user.apply(i), text.apply(i)))
+    private List<Integer> passed(int count, IntFunction<String> user, IntFunction<String> text) {
+        return IntStream.range(0, count)
+                .filter(i -> !add("post" + i, user.apply(i), text.apply(i)))
                 .boxed()
                 .toList();
     }
@@ -53,6 +58,8 @@ class DuplicatesTest {
                 "I made # dollars last week {working|trading} from home, {message|text} me and I will {show|teach} you how it works %",
                 "{FREE|free|Ｆｒｅｅ|f r e e|frее} {followers|f0llowers|𝐟𝐨𝐥𝐥𝐨𝐰𝐞𝐫𝐬} for your page, call +1 555 # #",
                 "https://spam.example/offer",
+                "{B|В}UY {C|С}{H|Н}{E|Е}{A|А}{P|Р} W{A|А}{T|Т}{C|С}{H|Н}{E|Ε}S {A|Α}{T|Τ} {T|Т}{H|Η}{E|Е} {B|Β}{E|Е}S{T|Т} {P|Р}RI{C|С}{E|Е}, {O|О}NLY $#",
+                "The best offers of the year are waiting at https://sneak.example?%",
                 "{你好|亲|哈喽}，加微信 vx#，{免费|限时}领取精美礼品，{先到先得|名额有限}",
                 "{高薪|在家}兼职刷单，日赚#元，无需经验，{时间自由|工资日结}，有意者请私信联系我{！|～|。}",
                 "{今だけ|本日限定}！在宅で月収#万円を稼ぐ方法を無料で教えます。{詳しくは|続きは}プロフィールのリンクから",
@@ -69,7 +76,14 @@ class DuplicatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Check out my profile for {more|great} pictures", "想赚钱的朋友看我{主页|头像}"})
+    @ValueSource(
+            strings = {
+                "Check out my profile for {more|great} pictures today",
+                "想赚钱的朋友快来看看我的{主页|头像}",
+                "加微信 hb#888 领红包",
+                "Click here https://win.example/?r=#",
+                "Free crypto at https://scam.example/win % % %"
+            })
     void shorterTextIsHeldIfOneUserRepeatsIt(String template) {
         assertThat(passed(30, i -> "spammer", i -> vary(template))).hasSizeBetween(POSTS_MAX, 8);
     }
@@ -80,10 +94,15 @@ class DuplicatesTest {
                 "Congratulations!",
                 "{Congratulations|Congrats}{!|!!!} So happy for you both {🎉|❤️|}",
                 "Happy birthday! I hope you have a wonderful day!",
-                "Happy New Year 2027 to you and your family!",
+                "Happy New Year 2026-2027 to all of you, friends!",
+                "Merry Christmas and a happy New Year to you and your whole family!",
+                "Congratulations on reaching 1000 followers, well deserved!",
+                "祝你新年快乐，身体健康，万事如意，阖家幸福！",
                 "Congratulations on your 25th anniversary, well deserved!",
                 "So sorry for your loss. Thinking of you and your family.",
                 "🎉",
+                "{thank.you|Congrats.Well done|R.I.P.brother|I love Node.js}",
+                "Congratulations on your wedding! 04-01-2027",
                 "❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️❤️",
                 "hahahahahahahahahahahahahahahahahahahahahahahahahahahahahahahaha",
                 "哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈哈",
@@ -102,9 +121,26 @@ class DuplicatesTest {
         assertThat(passed(100, i -> "user" + i, i -> vary(template))).hasSize(100);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Congratulations! 🎉",
+                "Thank you so much for sharing this!",
+                "Happy New Year to you and your family!",
+                "新年快乐，万事如意！"
+            })
+    void oneUserMayGreetEverybody(String greeting) {
+        assertThat(passed(100, i -> "friend", i -> greeting)).hasSize(100);
+    }
+
     @Test
-    void oneUserMayCongratulateEverybody() {
-        assertThat(passed(100, i -> "friend", i -> "Congratulations! 🎉")).hasSize(100);
+    void copiesOfOneUserUnderOnePostAreHeldButRetriesAndEditsAreNot() {
+        String advertisement = "Buy cheap watches at best-watches.example";
+
+        assertThat(IntStream.range(0, 30).filter(i -> duplicates.add("post", "bot", "edited", advertisement)))
+                .isEmpty();
+        assertThat(IntStream.range(0, 30).filter(i -> !add("post", "bot", advertisement)))
+                .hasSize(POSTS_MAX - 1);
     }
 
     @Test
@@ -121,10 +157,10 @@ class DuplicatesTest {
     }
 
     @Test
-    void textMayBeRepeatedUnderOnePost() {
+    void manyUsersMayRepeatATextUnderAFewPosts() {
         String slogan = "We stand with the workers of the harbor and demand fair wages for all of them";
 
-        assertThat(IntStream.range(0, 100).filter(i -> duplicates.add("post" + i % POSTS_MAX, "user" + i, slogan)))
+        assertThat(IntStream.range(0, 100).filter(i -> add("post" + i % POSTS_MAX, "user" + i, slogan)))
                 .isEmpty();
     }
 
@@ -137,14 +173,20 @@ class DuplicatesTest {
         assertThat(passed(5, i -> "bot", i -> advertisement.toUpperCase(Locale.ROOT)))
                 .hasSize(POSTS_MAX);
 
-        IntStream.range(0, Duplicates.REMEMBERED_MAX)
-                .forEach(i -> duplicates.add("post" + i % 9, "bot", "https://other.example"));
+        IntStream.range(0, Duplicates.REMEMBERED_MAX).forEach(i -> add("post" + i % 9, "bot", "https://other.example"));
         assertThat(passed(5, i -> "bot", i -> advertisement)).hasSize(POSTS_MAX);
     }
 
     @Test
-    void paddingWithInvisibleCharactersDoesNotHideAText() {
-        IntFunction<String> padded = i -> "\u200b\u0301. ".repeat(30 * i) + "Buy cheap watches at best-watches.example";
+    void hashtagWithAYearIsNotAMessengerId() {
+        assertThat(passed(100, i -> "user" + i, i -> "Happy New Year to you and your family #NewYear2027"))
+                .hasSize(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\u200b\u0301. ", "\u0640", "a"})
+    void paddingDoesNotHideAText(String padding) {
+        IntFunction<String> padded = i -> padding.repeat(600 + 20 * i) + " Buy cheap watches at best-watches.example";
 
         assertThat(passed(30, i -> "bot" + i, padded)).hasSize(POSTS_MAX);
     }
@@ -153,7 +195,8 @@ class DuplicatesTest {
     void limitOfZeroHoldsNothing() {
         Duplicates off = new Duplicates(0, nanos::get);
 
-        assertThat(IntStream.range(0, 30).filter(i -> off.add("post" + i, "bot", "https://spam.example/offer")))
+        assertThat(IntStream.range(0, 30)
+                        .filter(i -> off.add("post" + i, "bot", "c" + i, "https://spam.example/offer")))
                 .isEmpty();
     }
 }

@@ -78,7 +78,8 @@ abstract class ElementIndexConformance extends RegisterConformance {
         putComment(comment, CommentStatus.PENDING);
         draft(1).put(copy, holding(0, text.body())).commit();
         assertThat(sourcesOf(Relation.FLAG, Relation.QUEUE)).containsExactly(comment, copy, later);
-        assertThat(elementRows(1)).hasSize(9).isSorted();
+        assertThat(sourcesOf(Relation.FLAG, Relation.RECENT)).containsExactly(comment, later);
+        assertThat(elementRows(1)).hasSize(11).isSorted();
 
         putComment(comment, CommentStatus.VISIBLE);
         assertThat(sourcesOf(Relation.FLAG, Relation.QUEUE)).containsExactly(copy, later);

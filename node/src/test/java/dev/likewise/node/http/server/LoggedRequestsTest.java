@@ -150,7 +150,8 @@ public class LoggedRequestsTest {
         String comment = COMMENTS + "/" + id;
         assertStatus(running.send("POST", COMMENTS, USER, text), statuses[0]);
         assertStatus(running.send("PATCH", comment, USER, text), statuses[1]);
-        assertStatus(running.send("POST", comment + "/reports", USER, "{\"reason\":\"" + words + "\"}"), statuses[2]);
+        assertStatus(
+                running.send("POST", comment + "/reports", "reporter", "{\"reason\":\"" + words + "\"}"), statuses[2]);
         assertStatus(running.send("PUT", "/v1/me/hidden-words", USER, "{\"words\":[\"" + words + "\"]}"), statuses[3]);
     }
 

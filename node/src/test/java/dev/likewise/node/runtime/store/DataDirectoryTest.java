@@ -104,7 +104,7 @@ class DataDirectoryTest {
             batch.put(Family.META);
             database.write(batch);
         }
-        rejected(() -> StoreFiles.open(dir), "another version", "format 1, expected 6", "run that version");
+        rejected(() -> StoreFiles.open(dir), "another version", "format 1, expected 7", "run that version");
     }
 
     @Test

@@ -4776,6 +4776,9 @@ components:
         parent_author:
           description: For a reply, the author of its top-level comment, unless that is deleted.
           type: string
+        parent_status:
+          description: For a reply, the status of its top-level comment. A hidden comment hides its replies.
+          type: string
         reply_to_author:
           description: For a reply to a reply, the author of that reply, unless it is deleted.
           type: string
@@ -5440,6 +5443,11 @@ components:
           description: >-
             Applies only to `restricted` and `filtered`, and is true if omitted. False lets the post's author approve a
             restricted comment, and keeps a filtered one in the queue.
+          type: boolean
+        if_pending:
+          description: >-
+            For a filter service that releases a held comment. The change never overrules a moderator's verdict and
+            locks nothing, and the response is 409 if the comment already has another status than `pending`.
           type: boolean
     Commenters:
       description: >-

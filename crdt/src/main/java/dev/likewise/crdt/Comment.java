@@ -217,6 +217,17 @@ public record Comment(
                 .map(held -> held.with(CommentStatus.VISIBLE, false).replace(old, userRank(old), stamp));
     }
 
+    /**
+     * Gives a pending comment an unlocked status, for a filter service that decides late. It ranks as an approval, so it
+     * never overrules a moderator, in any region.
+     */
+    public static RegisterMutator release(CommentStatus status, String version) {
+        return (old, stamp) -> undeleted(old)
+                .filter(current -> current.status == CommentStatus.PENDING)
+                .filter(held -> held.version().equals(version))
+                .map(held -> held.with(status, false).replace(old, userRank(old), stamp));
+    }
+
     /** Deletes a comment regardless of its author and version. */
     public static RegisterMutator delete() {
         return (old, stamp) -> undeleted(old).map(current -> DELETED.replace(old, Body.FINAL, stamp));
@@ -241,11 +252,11 @@ public record Comment(
     }
 
     /**
-     * Returns when this comment's text was written. A client chooses the time in the id, so that is used only once a
-     * decision has replaced the register's timestamp.
+     * Returns when this comment's text was written or approved. A client chooses the time in the id, so that is used only once a
+     * verdict has replaced the register's timestamp.
      */
     HybridTimestamp writtenAt(String id, LwwRegister register) {
-        if (register.body().rank() == ADDED) {
+        if (register.body().rank() <= EDITED) {
             return register.stamp().time();
         }
         return editedMillis > 0

@@ -312,6 +312,10 @@ public final class CommentCases {
                 "{\"status\":\"restricted\",\"version\":\"" + Comment.versionOf("First!") + "\",\"locked\":true}");
         return List.of(
                 verdict.after(written("u2", top)),
+                verdict.named("a release")
+                        .after(written("u2", top))
+                        .sendingJson("{\"status\":\"visible\",\"version\":\"" + Comment.versionOf("First!")
+                                + "\",\"if_pending\":true}"),
                 verdict.named("a verdict on an edited comment")
                         .after(written("u2", top))
                         .after(done("u2", "PATCH", top, TEXT))

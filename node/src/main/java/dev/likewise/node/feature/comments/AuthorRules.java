@@ -12,7 +12,7 @@ import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.text.Phrases;
 import java.util.Optional;
 
-/** Determines a comment's status from the hidden words and restrictions of the post's author. Thread-safe. */
+/** Determines a comment's status from blocks, and from the hidden words and restrictions of the post's author. Thread-safe. */
 final class AuthorRules {
     /** The heap limit for compiled lists of hidden words, in bytes. */
     private static final int WORDS_BYTES_MAX = 8 << 20;
@@ -33,8 +33,20 @@ final class AuthorRules {
         return new RegisterKey(new Subject(Relation.HIDDEN_WORDS, author), Relation.FLAG);
     }
 
-    /** Returns the status of a comment that the discussion's viewer writes. Blocks on disk I/O. */
-    CommentStatus statusOf(Discussion discussion, String text) {
+    /**
+     * Returns the status of a comment that the discussion's viewer writes. Blocks on disk I/O.
+     *
+     * @param replyTo the id of the reply that it responds to, or ""
+     */
+    CommentStatus statusOf(Discussion discussion, RegisterKey key, String replyTo, String text) {
+        // Any other status hides the comment anyway, and a deviation from it would reveal the block.
+        CommentStatus status = statusOf(discussion, text);
+        return status == CommentStatus.VISIBLE && discussion.isViewerBlocked(key, replyTo)
+                ? CommentStatus.BLOCKED
+                : status;
+    }
+
+    private CommentStatus statusOf(Discussion discussion, String text) {
         if (discussion.isViewerPostAuthor()) {
             return CommentStatus.VISIBLE;
         }

@@ -60,16 +60,18 @@ public final class CommentsFeature implements Feature, PostExtra {
         this.shared = shared;
         this.services = shared.services();
         CommentAdmission admission = new CommentAdmission(shared, events);
+        AuthorRules rules = new AuthorRules(shared.reader());
         rankings = new Rankings(shared.reader(), services.reads(), services.supervisor());
         pages = new PageRoutes(shared, rankings);
         writes = new WriteRoutes(
                 shared,
                 admission,
                 events,
+                rules,
                 self,
                 idempotencyRecords,
                 services.settings().comments().editMillis());
-        moderation = new ModerationRoutes(shared, admission, events);
+        moderation = new ModerationRoutes(shared, admission, events, rules);
         reviews = new ReviewRoutes(shared);
         bans = new BanRoutes(shared);
         authors = new AuthorRoutes(shared, admission);

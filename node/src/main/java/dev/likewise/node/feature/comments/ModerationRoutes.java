@@ -36,6 +36,7 @@ final class ModerationRoutes {
     private final Services services;
     private final CommentAdmission admission;
     private final EnumCounters<CommentEvent> events;
+    private final AuthorRules rules;
     private final RegisterReader reader;
 
     /**
@@ -43,10 +44,11 @@ final class ModerationRoutes {
      *
      * @param version the {@link Comment#version} that the caller has read; empty only for {@link #DELETION}
      * @param locked see {@link Comment#locked}; true only if the status {@link CommentStatus#canBeLocked}
+     * @param isRelease see {@link Comment#release}
      */
-    private record Verdict(CommentStatus status, Optional<String> version, boolean locked) {
+    private record Verdict(CommentStatus status, Optional<String> version, boolean locked, boolean isRelease) {
         /** The verdict for {@code DELETE}, which applies to any version. */
-        private static final Verdict DELETION = new Verdict(CommentStatus.DELETED, Optional.empty(), false);
+        private static final Verdict DELETION = new Verdict(CommentStatus.DELETED, Optional.empty(), false, false);
 
         private static final String VERSION = "version";
         private static final Pattern VERSION_PATTERN = Pattern.compile("[0-9a-f]{32}");
@@ -57,23 +59,29 @@ final class ModerationRoutes {
          * @throws ServiceException 400 if it is not a valid verdict
          */
         static Verdict parse(Request request) {
-            record VerdictBody(CommentStatus status, String version, Optional<Boolean> locked) {}
+            record VerdictBody(CommentStatus status, String version, Optional<Boolean> locked, boolean ifPending) {}
             VerdictBody body = JsonBody.read(request.body(), VerdictBody.class);
             if (!VERSION_PATTERN.matcher(body.version()).matches()) {
                 throw ServiceException.field(
                         VERSION, "version: malformed (expected: the version of the comment as you read it)");
             }
             request.audit(Map.of("status", body.status()));
-            boolean locked = body.locked().orElse(true) && body.status().canBeLocked();
-            return new Verdict(body.status(), Optional.of(body.version()), locked);
+            if (body.ifPending() && body.locked().orElse(false)) {
+                throw ServiceException.field("locked", "locked: true together with if_pending (expected: one of them)");
+            }
+            boolean locked =
+                    body.locked().orElse(!body.ifPending()) && body.status().canBeLocked();
+            return new Verdict(body.status(), Optional.of(body.version()), locked, body.ifPending());
         }
 
         RegisterMutator change() {
-            return version.map(read -> Comment.moderate(status, locked, read)).orElseGet(Comment::delete);
+            return version.map(
+                            read -> isRelease ? Comment.release(status, read) : Comment.moderate(status, locked, read))
+                    .orElseGet(Comment::delete);
         }
 
         /**
-         * @throws ServiceException 409 if the comment is deleted or has a different version
+         * @throws ServiceException 409 if the comment is deleted, has a different version, or can no longer be released
          */
         void requireApplicableTo(Comment comment) {
             if (comment.status() == CommentStatus.DELETED) {
@@ -85,11 +93,18 @@ final class ModerationRoutes {
                         ErrorCode.CONFLICT,
                         VERSION,
                         "version: the comment has a different text now; read it again before you decide");
+            } else if (isRelease
+                    && comment.status() != CommentStatus.PENDING
+                    && (comment.status() != status || comment.locked())) {
+                throw ServiceException.field(
+                        ErrorCode.CONFLICT, "if_pending", "if_pending: a moderator has already decided on the comment");
             }
         }
     }
 
-    ModerationRoutes(SharedServices shared, CommentAdmission admission, EnumCounters<CommentEvent> events) {
+    ModerationRoutes(
+            SharedServices shared, CommentAdmission admission, EnumCounters<CommentEvent> events, AuthorRules rules) {
+        this.rules = rules;
         this.shared = shared;
         this.services = shared.services();
         this.admission = admission;
@@ -191,8 +206,22 @@ final class ModerationRoutes {
                 responder,
                 discussion,
                 row,
-                verdict,
+                withinRules(verdict, discussion.post(), row),
                 result -> respond(responder, discussion, after(row, result)));
+    }
+
+    /**
+     * Approving a held comment only ends the hold. Otherwise a user could get past blocks and the rules of the post's
+     * author by having a harmless text held on purpose.
+     */
+    private Verdict withinRules(Verdict verdict, String post, CommentRow row) {
+        if (verdict.status() != CommentStatus.VISIBLE || row.status() != CommentStatus.PENDING) {
+            return verdict;
+        }
+        Comment held = row.comment();
+        Discussion ofAuthor = new Discussion(reader, post, held.author(), Session.EMPTY);
+        CommentStatus status = rules.statusOf(ofAuthor, row.key(), held.replyTo(), held.text());
+        return new Verdict(status, verdict.version(), false, verdict.isRelease());
     }
 
     private static CommentRow after(CommentRow before, WriteResult result) {
@@ -217,7 +246,10 @@ final class ModerationRoutes {
             Verdict verdict,
             Consumer<WriteResult> onDurable) {
         CommentStatus status = verdict.status();
-        List<RegisterUpdate> cleanup = new CommentWrites(discussion).afterVerdict(row, status);
+        // A filter service has not seen the reports, so they stay open.
+        List<RegisterUpdate> cleanup = verdict.isRelease() && status != CommentStatus.DELETED
+                ? List.of()
+                : new CommentWrites(discussion).afterVerdict(row, status);
         shared.writer()
                 .write(request, responder, List.of(RegisterUpdate.change(row.key(), verdict.change())), result -> {
                     Comment stored = after(row, result).comment();

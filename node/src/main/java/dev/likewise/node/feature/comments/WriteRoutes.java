@@ -91,6 +91,7 @@ final class WriteRoutes {
             SharedServices shared,
             CommentAdmission admission,
             EnumCounters<CommentEvent> events,
+            AuthorRules rules,
             ReplicaId self,
             IdempotencyRecords idempotencyRecords,
             long editMillis) {
@@ -99,7 +100,7 @@ final class WriteRoutes {
         this.admission = admission;
         this.events = events;
         this.idempotencyRecords = idempotencyRecords;
-        this.rules = new AuthorRules(shared.reader());
+        this.rules = rules;
         this.editMillis = editMillis;
         this.self = self;
     }
@@ -224,13 +225,14 @@ final class WriteRoutes {
 
     private Draft draft(
             Discussion discussion, RegisterKey key, String replyTo, String text, Predicate<String> follows) {
-        return new Draft(discussion.post(), discussion.author(), discussion.policy(), key, text, follows, () -> {
-            // Any other status hides the comment anyway, and a deviation from it would reveal the block.
-            CommentStatus status = rules.statusOf(discussion, text);
-            return status == CommentStatus.VISIBLE && discussion.isViewerBlocked(key, replyTo)
-                    ? CommentStatus.BLOCKED
-                    : status;
-        });
+        return new Draft(
+                discussion.post(),
+                discussion.author(),
+                discussion.policy(),
+                key,
+                text,
+                follows,
+                () -> rules.statusOf(discussion, key, replyTo, text));
     }
 
     private void write(NewComment newComment, RegisterUpdate write, Responder responder) {

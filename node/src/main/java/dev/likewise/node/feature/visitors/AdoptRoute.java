@@ -13,6 +13,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.config.RelationDeclaration;
+import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.JsonBody;
@@ -225,12 +226,21 @@ final class AdoptRoute implements Route {
             Optional<Input.BackdatedWrite> copy = state.liked()
                             && (own == null || own.time().compareTo(time) < 0)
                             && shared.followers().mayAdd(to)
+                            && !isBanned(to)
                     ? Optional.of(new Input.BackdatedWrite(to, 1, time, state.reaction(), register.body()))
                     : Optional.empty();
             if (state.liked() || register.present()) {
                 TapRequest removal = new TapRequest(from, false, false, last, TapRequest.Age.now(), Optional.empty());
                 moves.add(new Move(copy, removal, state.liked()));
             }
+        }
+
+        private boolean isBanned(RegisterKey to) {
+            return to.subject().relation() == Relation.COMMENT_LIKE
+                    && Ban.inEffect(
+                                    reader.register(Ban.key(account)),
+                                    services.clock().instant())
+                            .isPresent();
         }
 
         /** Only likes are recorded in sessions. */

@@ -6,6 +6,7 @@ import static dev.likewise.node.feature.comments.Site.textsIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.crdt.Comment;
 import dev.likewise.node.Node;
 import dev.likewise.node.feature.comments.Site.Response;
 import dev.likewise.node.feature.comments.Site.UserClient;
@@ -100,6 +101,22 @@ class CommentsInRegionsTest {
 
         site.as(us, "spammer").comment(post, "back");
         everywhere(2, "concurrent", "back");
+    }
+
+    @Test
+    void laterReleaseInAnotherRegionDoesNotUndoVerdict() {
+        String id = site.as(us, "alice").comment(post, "spam");
+        site.as(us, "mod", "moderate").moderate(post, id, "pending").is(200);
+        duringPartition(() -> {
+            site.as(us, "mod", "moderate").moderate(post, id, "filtered").is(200);
+            site.as(eu, "filter", "moderate")
+                    .call(
+                            "PUT",
+                            comments(post) + "/" + id + "/status",
+                            Map.of("status", "visible", "version", Comment.versionOf("spam"), "if_pending", true))
+                    .is(200);
+        });
+        everywhere(0);
     }
 
     @Test

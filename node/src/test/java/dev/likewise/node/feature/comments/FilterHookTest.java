@@ -104,6 +104,21 @@ class FilterHookTest {
     }
 
     @Test
+    void lateReleaseDoesNotOverruleAModerator() {
+        UserClient service = site.as(node, "filter", "moderate");
+        Map<String, ?> release = Map.of("status", "visible", "version", Comment.versionOf("hold"), "if_pending", true);
+        String hidden = alice.comment(post, "hold");
+        String waiting = alice.comment(post, "hold");
+        site.as(node, "mod", "moderate").moderate(post, hidden, "filtered").is(200);
+
+        service.call("PUT", comments(post) + "/" + hidden + "/status", release).isProblem(409, "conflict");
+        service.call("PUT", comments(post) + "/" + waiting + "/status", release).is(200);
+        service.call("PUT", comments(post) + "/" + waiting + "/status", release).is(200);
+
+        assertThat(site.as(node, "").get(comments(post)).findValuesAsText("id")).containsExactly(waiting);
+    }
+
+    @Test
     void filterReceivesTheAddressBehindTheProxyAndTheUserAgent() {
         String[] headers = {"X-Forwarded-For", "198.51.100.1, 2001:db8::7", "User-Agent", "Bot/" + "x".repeat(600)};
 

@@ -5,15 +5,22 @@ import static dev.likewise.node.feature.comments.Site.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.Node;
 import dev.likewise.node.feature.comments.Site.Response;
 import dev.likewise.node.feature.comments.Site.UserClient;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how moderators find and stop a spammer: recent comments, duplicates, bans and appeals. */
 class SpamTest extends SingleNodeFixture {
@@ -90,6 +97,72 @@ class SpamTest extends SingleNodeFixture {
         assertThat(statuses).containsExactly("visible", "visible", "visible", "visible", "pending", "pending");
         assertThat(reader.texts(post)).isEmpty();
         assertThat(all(QUEUE, "post")).contains(post + 4, post + 5, post).doesNotContain(post + 3);
+    }
+
+    @Test
+    void approvalOfAHeldCopyDoesNotOverrideBlocksOrTheRulesOfThePostsAuthor() {
+        String text = "Have a look at https://harmless.example/" + name;
+        IntStream.range(0, 4).forEach(i -> spammer.comment(post + i, text));
+        UnaryOperator<String> approved = id -> {
+            assertThat(spammer.get(comments(post) + "/" + id).get("status").asText())
+                    .isEqualTo("pending");
+            return moderator.moderate(post, id, "visible").is(200).get("status").asText();
+        };
+        assertThat(approved.apply(spammer.comment(post, text))).isEqualTo("visible");
+
+        String thread = bob.comment(post, "thread");
+        bob.call("PUT", "/v1/me/blocked/" + name).is(204);
+        assertThat(approved.apply(spammer.reply(post, thread, text))).isEqualTo("blocked");
+
+        author.call("PUT", "/v1/me/restricted/" + name).is(204);
+        assertThat(approved.apply(spammer.comment(post, text))).isEqualTo("restricted");
+
+        author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("look")))
+                .is(200);
+        String worded = spammer.comment(post, text);
+        assertThat(approved.apply(worded)).isEqualTo("filtered");
+        assertThat(all(QUEUE, "id")).contains(worded);
+        assertThat(reader.count(post)).isEqualTo(2);
+    }
+
+    @Test
+    void approvalByThePostsAuthorDoesNotSinkABackdatedComment() {
+        author.call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("approve_first", true))
+                .is(200);
+        String id = spammer.add(post, Map.of("text", "spam", "id", Site.idAt(System.currentTimeMillis() - 3_600_000)));
+        author.comment(post, "later");
+
+        author.moderate(post, id, "visible").is(200);
+
+        assertThat(all(RECENT, "id")).startsWith(id);
+    }
+
+    @Test
+    @Slow
+    void bannedUserCannotAdoptAVisitorsLikeOfAComment(@TempDir Path dir) throws IOException {
+        Path key = Files.writeString(dir.resolve("visitor.key"), "k".repeat(32));
+        try (Site open = new Site(dir)) {
+            Node other = open.start(
+                    "us",
+                    "us-1",
+                    config -> config.with("auth", "jwt,visitor").with("visitor-key-file", key.toString()));
+            UserClient anybody = open.as(other, "");
+            UserClient banned = open.as(other, name);
+            String comment = comments("p") + "/" + open.as(other, "alice").comment("p", "text");
+            String visitor =
+                    anybody.call("POST", "/v1/visitors").json().get("token").asText();
+            anybody.call("PUT", comment + "/like", Map.of(), "Authorization", "Bearer " + visitor)
+                    .is(201);
+            anybody.call("PUT", "/v1/me/likes/p", Map.of(), "Authorization", "Bearer " + visitor)
+                    .is(201);
+            open.as(other, "mod", "moderate").call("PUT", BANS + "/" + name).is(200);
+
+            banned.call("POST", "/v1/me/adopt", Map.of("visitor_token", visitor))
+                    .is(200);
+
+            assertThat(banned.get(comment).get("liked").asBoolean()).isFalse();
+            banned.call("GET", "/v1/me/likes/p").is(200);
+        }
     }
 
     @Test

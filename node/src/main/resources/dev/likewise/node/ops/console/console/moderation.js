@@ -29,7 +29,7 @@ const VIEWS = {
   bans: {
     tab: "Bans",
     title: "Banned users",
-    help: "They cannot write, edit, like or report comments in any region.",
+    help: "They cannot write, edit, like, report or appeal comments in any region.",
     path: "/v1/admin/bans?",
     empty: ["Nobody is banned", "To ban a user, choose Ban on one of their comments."],
   },
@@ -156,7 +156,8 @@ function commentItem(comment, warning = "") {
 
   const decide = async (status) => {
     try {
-      await setStatus(comment, status);
+      const saved = await setStatus(comment, status);
+      if (status === "visible" && saved.status === "filtered") return refresh(item, "The post's author hides a word in this comment. Approve it again to show it anyway.");
     } catch (problem) {
       if (problem.status !== 404 && problem.status !== 409) throw problem;
       return refresh(item, "Not saved: the comment was edited. Read the new text, and decide again.");

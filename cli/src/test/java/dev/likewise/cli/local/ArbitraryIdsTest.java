@@ -322,17 +322,22 @@ class ArbitraryIdsTest {
                     new Row("comment", id, "replier"));
             call(id, "PATCH " + comment, "{\"text\":\"edited\"}");
             call(id, "PUT " + comment + "/like", "", new Row("comment_like", id, id));
-            call(id, "PUT " + comment + "/pin", "", new Row("pin", id, ""));
             call(
                     "app",
                     "PUT " + comment + "/status",
-                    CommandJson.text(Map.of("status", "visible", "version", Comment.versionOf("edited"))));
+                    CommandJson.text(Map.of("status", "filtered", "version", Comment.versionOf("edited"))));
             call(
                     id,
-                    "POST " + comment + "/reports",
+                    "POST " + comment + "/appeal",
                     "{\"reason\":\"why\"}",
                     new Row("report", id, id),
                     new Row("reported_text", id, id));
+            String other =
+                    call("replier", "POST " + comments, "{\"text\":\"pinned\"}", new Row("comment", id, "replier"));
+            String pinned =
+                    comments + "/" + (valid ? JsonObject.read(Ids.utf8(other)).text("id") : COMMENT);
+            call(id, "PUT " + pinned + "/pin", "", new Row("pin", id, ""));
+            call("app", "PUT /v1/moderation/bans/" + encoded(id), "{}", new Row("ban", "", id));
         }
 
         private String call(String user, String request, String body, Row... rows) {

@@ -270,6 +270,12 @@ class NoninterferenceTest {
             write("OWNER", "PUT", "/v1/me/hidden-words", "{\"words\":[\"spam\"]}");
             comments.add(comment("USER", "first", 30_000));
             comments.add(comment("ann", "second", 10_000));
+            comments.add(comment("USER", "appealable", 5_000));
+            write(
+                    "MODERATOR",
+                    "PUT",
+                    "/v1/posts/@open/comments/" + comments.get(2) + "/status",
+                    "{\"status\":\"filtered\",\"version\":\"" + Comment.versionOf("appealable") + "\"}");
         }
 
         String named(String text) {
@@ -310,6 +316,7 @@ class NoninterferenceTest {
             if (caller != Kind.MODERATOR) {
                 comment("eve", "spam", 20_000);
                 write("eve", "POST", "/v1/posts/@open/comments/" + comments.get(0) + "/reports", "");
+                write("MODERATOR", "PUT", "/v1/moderation/bans/@ann", "");
             }
             write("eve", "PUT", "/v1/me/blocked/@ann", "");
             write("eve", "PUT", "/v1/me/restricted/@USER", "");
@@ -328,7 +335,8 @@ class NoninterferenceTest {
                 case "post" -> List.of("@open", "@hidden");
                 case "target" -> List.of("@open", "@hidden", "@OWNER");
                 case "posts", "targets" -> List.of("@open,@hidden,@OWNER");
-                case "user", "actor", "other", "follows" -> List.of("@eve");
+                case "account" -> List.of("@outsider");
+                case "user", "actor", "other", "follows", "author" -> List.of("@eve");
                 case "relation" -> RELATIONS;
                 case "reaction" ->
                     Stream.of("👍", "😡")

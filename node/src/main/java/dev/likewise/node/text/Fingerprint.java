@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  */
 public final class Fingerprint {
     private static final int BITS = 512;
+    private static final int WORDS = BITS / Long.SIZE;
 
     /** A third of the bits differ if two texts share half of their features, and half of the bits if they share none. */
     private static final int DISTANCE_MAX = BITS / 3;
@@ -57,7 +58,7 @@ public final class Fingerprint {
     private static final Pattern PRICE_OR_CONTACT =
             Pattern.compile("\\p{Sc}|\\p{Nd}{6}|\\p{Nd}(?:[ -]?\\p{Nd}){8}|[a-z_](?!20\\d\\d(?!\\d))\\d{3}");
 
-    private final long[] bits = new long[BITS / Long.SIZE];
+    private final long[] bits = new long[WORDS];
     private final int letters;
     private final boolean isCommercial;
     private final long linkHash;
@@ -140,10 +141,40 @@ public final class Fingerprint {
 
     /** Returns whether two texts share about half of their features, or more. */
     public boolean isNear(Fingerprint other) {
+        return isNear(other.bits, 0);
+    }
+
+    private boolean isNear(long[] others, int offset) {
         int distance = 0;
-        for (int i = 0; i < bits.length; i++) {
-            distance += Long.bitCount(bits[i] ^ other.bits[i]);
+        for (int i = 0; i < WORDS; i++) {
+            distance += Long.bitCount(bits[i] ^ others[offset + i]);
         }
         return distance <= DISTANCE_MAX;
+    }
+
+    /**
+     * Fingerprints in consecutive memory, which is several times as fast to search as objects are. A slot that is being
+     * written may give either answer, so callers confirm a match with the fingerprint itself.
+     */
+    public static final class Table {
+        private final long[] bits;
+        private final long[] linkHashes;
+
+        /** Creates a table with the given number of slots, of 72 bytes each. */
+        public Table(int slots) {
+            bits = new long[slots * WORDS];
+            linkHashes = new long[slots];
+        }
+
+        /** Replaces the fingerprint in a slot. */
+        public void set(int slot, Fingerprint print) {
+            System.arraycopy(print.bits, 0, bits, slot * WORDS, WORDS);
+            linkHashes[slot] = print.linkHash;
+        }
+
+        /** Returns whether the fingerprint in a slot is near the given one, or shares its link. */
+        public boolean resembles(int slot, Fingerprint print) {
+            return print.isNear(bits, slot * WORDS) || (print.linkHash != 0 && print.linkHash == linkHashes[slot]);
+        }
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 final class Duplicates {
     static final Duration WINDOW = Duration.ofMinutes(10);
 
-    /** About 2.5 MB. Each new text is compared with all of them. */
+    /** A power of two; about 4 MB. Each new text is compared with all of them. */
     static final int REMEMBERED_MAX = 16_384;
 
     // The fewest letters for which a repetition is suspect, by whether it is the user's own and whether it advertises.
@@ -45,6 +45,7 @@ final class Duplicates {
     private final int postsMax;
     private final LongSupplier nanos;
     private final AtomicReferenceArray<Seen> ring = new AtomicReferenceArray<>(REMEMBERED_MAX);
+    private final Fingerprint.Table texts = new Fingerprint.Table(REMEMBERED_MAX);
     private final AtomicLong added = new AtomicLong();
 
     /** @param postsMax under how many posts a text may appear within the {@link #WINDOW}; 0 for any number */
@@ -76,10 +77,11 @@ final class Duplicates {
     /** Searches from the newest text to the oldest. Concurrent copies can miss each other, which lets a few more pass. */
     private boolean add(Seen fresh) {
         long number = added.getAndIncrement();
-        ring.set((int) (number % REMEMBERED_MAX), fresh);
+        ring.set(slot(number), fresh);
+        texts.set(slot(number), fresh.text);
         Set<Long> places = new HashSet<>();
         for (long older = number - 1; older >= 0 && older > number - REMEMBERED_MAX; older--) {
-            Seen seen = ring.get((int) (older % REMEMBERED_MAX));
+            Seen seen = texts.resembles(slot(older), fresh.text) ? ring.get(slot(older)) : null;
             if (seen == null || seen.commentHash == fresh.commentHash) {
                 continue;
             }
@@ -95,5 +97,9 @@ final class Duplicates {
             }
         }
         return false;
+    }
+
+    private static int slot(long number) {
+        return (int) (number & (REMEMBERED_MAX - 1));
     }
 }

@@ -1,6 +1,7 @@
 package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.HybridClock;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
@@ -90,10 +91,20 @@ final class DeltaLog {
             PnVector entry = PnVector.of(changed.id(), step.counterEntry(changed.subject(), changed.id()));
             entries.merge(changed.subject(), entry, PnVector::merge);
         }
-        StoredDelta sealed = open.seal(openSeq(), end.chain(), clock.latest(), entries);
+        StoredDelta sealed = open.seal(openSeq(), end.chain(), commitTime(step.now.wallMicros()), entries);
         step.add(sealed);
         end = sealed.position();
         open = new DeltaBuilder(self);
         changedEntries.clear();
+    }
+
+    /**
+     * Returns the time from which a delta's retention counts. Imports and retractions take no timestamp from the hybrid
+     * clock, which is zero on a new disk and old after a long stop. The commit then advances it to the wall clock.
+     */
+    private HybridTimestamp commitTime(long wallMicros) {
+        return WriteApplier.isPlausible(wallMicros)
+                ? HybridTimestamp.max(clock.latest(), HybridTimestamp.ofMicros(wallMicros))
+                : clock.latest();
     }
 }

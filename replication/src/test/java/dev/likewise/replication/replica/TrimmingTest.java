@@ -6,8 +6,10 @@ import static dev.likewise.replication.replica.EagerGcCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
@@ -86,6 +88,20 @@ class TrimmingTest {
         eagerGc.cluster.pass(HOUR_MILLIS);
         assertThat(firstSeq(A, A)).isZero();
         assertThat(firstSeq(B, A)).isZero();
+    }
+
+    /** An import needs no timestamp from the hybrid clock, which is zero at first and old after a long stop. */
+    @Test
+    void aDeltaIsAsOldAsItsCommitAlthoughTheHybridClockIsOlder() {
+        eagerGc =
+                new EagerGcCluster(new RetentionSettings(0, 0, 1 << 20, HOUR_MILLIS, 1), SnapshotSettings.STANDARD, 0);
+        eagerGc.add(A);
+        RegisterKey key = Steps.like("p", "x").key();
+        eagerGc.cluster.step(A, new Input.LocalWrite(new Input.BackdatedWrite(key, 1, HybridTimestamp.ofMicros(1))));
+        eagerGc.settle();
+        assertThat(firstSeq(A, A)).isEqualTo(1);
+        eagerGc.cluster.pass(HOUR_MILLIS);
+        assertThat(firstSeq(A, A)).isZero();
     }
 
     @Test

@@ -37,7 +37,7 @@ class BenchCommandTest {
 
     @Test
     void workloadsShareANodeAndASignalCleansUp() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        assumePackaged();
         Path log = home.resolve("log");
         List<String> command = new ArrayList<>(List.of("env", "LIKEWISE_JAVA_OPTS=-XX:TieredStopAtLevel=1"));
         command.addAll(Jvm.command("dev.likewise.cli.Main", "-Dlikewise.root=" + ROOT));
@@ -72,7 +72,7 @@ class BenchCommandTest {
 
     @Test
     void preloadedStoreIsReusedAndRunsLeaveItUnchanged() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        assumePackaged();
         List<String> notes = new ArrayList<>();
 
         // The counts would be wrong if the second run had inherited the taps of the first run.
@@ -90,7 +90,7 @@ class BenchCommandTest {
 
     @Test
     void largeStoreComparesUpkeepWithNone() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        assumePackaged();
 
         Result result = runBriefly(Workload.LARGE_STORE, 1_000, new ArrayList<>(), "--upkeep");
 
@@ -102,7 +102,7 @@ class BenchCommandTest {
 
     @Test
     void signedInComparesEachAlgorithmWithHaproxy() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        assumePackaged();
         Prerequisites.program("haproxy", "haproxy");
 
         List<Result> results = runAll(Workload.SIGNED_IN, 1_000, new ArrayList<>(), "--with=haproxy");
@@ -120,7 +120,7 @@ class BenchCommandTest {
 
     @Test
     void overloadReportsKnownUsersSeparately() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        assumePackaged();
 
         Result result = runBriefly(Workload.OVERLOAD, 1_000, new ArrayList<>());
 
@@ -132,7 +132,7 @@ class BenchCommandTest {
 
     @Test
     void batchIncludesReplicationAndNamesTheBusiestThread() throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        assumePackaged();
 
         Result result = runBriefly(Workload.BATCH, 1_000, new ArrayList<>());
 
@@ -151,13 +151,20 @@ class BenchCommandTest {
             mode = EnumSource.Mode.MATCH_NONE,
             names = "SCATTERED_PIPELINED|HOT_POST|SADD|SOAK|SIGNED_IN|OVERLOAD|BATCH")
     void workloadEndsWithCorrectCounts(Workload workload) throws IOException {
-        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        assumePackaged();
 
         Result result = runBriefly(workload, 2_000, new ArrayList<>());
 
         assertThat(result.countsAreCorrect()).isTrue();
         assertThat(mapper.<JsonNode>valueToTree(result.json().get("contenders")))
                 .isNotEmpty();
+    }
+
+    /** The nodes start through the launcher, whose jar Maven packages only after these tests. */
+    private static void assumePackaged() {
+        assumeTrue(
+                Files.exists(ROOT.resolve("simulations/target/likewise-simulations.jar")),
+                "the launcher needs 'mvn package'");
     }
 
     private Result runBriefly(Workload workload, int likes, List<String> notes, String... more) throws IOException {

@@ -11,10 +11,12 @@ import com.ibm.icu.text.UnicodeSet;
 import com.ibm.icu.text.UnicodeSetSpanner;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -58,6 +60,10 @@ public final class Fingerprint {
     private static final Pattern PRICE_OR_CONTACT =
             Pattern.compile("\\p{Sc}|\\p{Nd}{6}|\\p{Nd}(?:[ -]?\\p{Nd}){8}|[a-z_](?!20\\d\\d(?!\\d))\\d{3}");
 
+    // Few texts contain these, and they are much faster to look for than the two patterns above.
+    private static final Pattern DOTTED_NAME = Pattern.compile("\\.[a-z]{2}");
+    private static final UnicodeSet DIGITS_AND_CURRENCIES = new UnicodeSet("[[:Nd:][:Sc:]]").freeze();
+
     private final long[] bits = new long[WORDS];
     private final int letters;
     private final boolean isCommercial;
@@ -73,8 +79,12 @@ public final class Fingerprint {
     /** Returns the fingerprint of a text, or empty if it has hardly any letters. */
     public static Optional<Fingerprint> of(String text) {
         String folded = inPieces(text, FOLD::normalize);
+        List<MatchResult> links = DOTTED_NAME.matcher(folded).find()
+                ? LINK.matcher(folded).results().toList()
+                : List.of();
+        String withoutPaths = links.isEmpty() ? folded : LINK.matcher(folded).replaceAll("$1");
         // Only capitals resemble each other consistently: the Cyrillic Ve looks like B, but not like b in lowercase.
-        int[] letters = inPieces(LINK.matcher(folded).replaceAll("$1").toUpperCase(Locale.ROOT), Fingerprint::skeleton)
+        int[] letters = inPieces(withoutPaths.toUpperCase(Locale.ROOT), Fingerprint::skeleton)
                 .codePoints()
                 .toArray();
 
@@ -96,14 +106,14 @@ public final class Fingerprint {
         }
         byte[] simHash = SIM_HASH.createHasher().compute(ElementHashProvider.ofCollection(features, Long::longValue));
         // A host name alone may be two words without a space, as in "thank.you".
-        long linkHash = LINK.matcher(folded)
-                .results()
+        long linkHash = links.stream()
                 .filter(link -> link.group().length() > link.group(1).length())
                 .mapToLong(link -> HASH.hashCharsToLong(link.group()))
                 .findFirst()
                 .orElse(0);
-        boolean isCommercial =
-                LINK.matcher(folded).find() || PRICE_OR_CONTACT.matcher(folded).find();
+        boolean isCommercial = !links.isEmpty()
+                || (DIGITS_AND_CURRENCIES.containsSome(folded)
+                        && PRICE_OR_CONTACT.matcher(folded).find());
         return Optional.of(new Fingerprint(simHash, length, isCommercial, linkHash));
     }
 
@@ -121,7 +131,7 @@ public final class Fingerprint {
     }
 
     private static int weight(int letter) {
-        return Character.isIdeographic(letter) ? LETTERS_PER_IDEOGRAPH : 1;
+        return letter > Byte.MAX_VALUE && Character.isIdeographic(letter) ? LETTERS_PER_IDEOGRAPH : 1;
     }
 
     /** Returns the length of the text in letters, of which an ideograph counts as three and a repetition as none. */
@@ -141,40 +151,53 @@ public final class Fingerprint {
 
     /** Returns whether two texts share about half of their features, or more. */
     public boolean isNear(Fingerprint other) {
-        return isNear(other.bits, 0);
-    }
-
-    private boolean isNear(long[] others, int offset) {
         int distance = 0;
         for (int i = 0; i < WORDS; i++) {
-            distance += Long.bitCount(bits[i] ^ others[offset + i]);
+            distance += Long.bitCount(bits[i] ^ other.bits[i]);
         }
         return distance <= DISTANCE_MAX;
     }
 
     /**
-     * Fingerprints in consecutive memory, which is several times as fast to search as objects are. A slot that is being
-     * written may give either answer, so callers confirm a match with the fingerprint itself.
+     * The first 192 bits of fingerprints in consecutive memory, which is many times as fast to search as objects are.
+     * Callers confirm a match with the fingerprint itself. A slot that is being written may give either answer.
      */
     public static final class Table {
-        private final long[] bits;
+        /** Admits about 1 % of unrelated texts, and misses 0.1 % of those that are only just near. */
+        private static final int PREFIX_DISTANCE_MAX = 80;
+
+        private static final int PREFIX_WORDS = 3;
+
+        private final long[] prefixes;
         private final long[] linkHashes;
 
-        /** Creates a table with the given number of slots, of 72 bytes each. */
+        /** Creates a table with the given number of slots, of 32 bytes each. */
         public Table(int slots) {
-            bits = new long[slots * WORDS];
+            prefixes = new long[slots * PREFIX_WORDS];
             linkHashes = new long[slots];
         }
 
         /** Replaces the fingerprint in a slot. */
         public void set(int slot, Fingerprint print) {
-            System.arraycopy(print.bits, 0, bits, slot * WORDS, WORDS);
+            System.arraycopy(print.bits, 0, prefixes, slot * PREFIX_WORDS, PREFIX_WORDS);
             linkHashes[slot] = print.linkHash;
         }
 
-        /** Returns whether the fingerprint in a slot is near the given one, or shares its link. */
-        public boolean resembles(int slot, Fingerprint print) {
-            return print.isNear(bits, slot * WORDS) || (print.linkHash != 0 && print.linkHash == linkHashes[slot]);
+        /** Returns the first slot, from the given one on, that may be near a fingerprint or shares its link, or -1. */
+        public int find(Fingerprint print, int from) {
+            long first = print.bits[0];
+            long second = print.bits[1];
+            long third = print.bits[2];
+            long linkHash = print.linkHash;
+            for (int slot = from; slot < linkHashes.length; slot++) {
+                int distance = Long.bitCount(first ^ prefixes[slot * PREFIX_WORDS])
+                        + Long.bitCount(second ^ prefixes[slot * PREFIX_WORDS + 1])
+                        + Long.bitCount(third ^ prefixes[slot * PREFIX_WORDS + 2]);
+                if (distance <= PREFIX_DISTANCE_MAX || (linkHash != 0 && linkHash == linkHashes[slot])) {
+                    return slot;
+                }
+            }
+            return -1;
         }
     }
 }

@@ -5,7 +5,7 @@ import dev.likewise.node.text.Fingerprint;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 final class Duplicates {
     static final Duration WINDOW = Duration.ofMinutes(10);
 
-    /** A power of two; about 4 MB. Each new text is compared with all of them. */
+    /** A power of two; about 3.5 MB. Each new text is compared with all of them. */
     static final int REMEMBERED_MAX = 16_384;
 
     // The fewest letters for which a repetition is suspect, by whether it is the user's own and whether it advertises.
@@ -46,7 +46,7 @@ final class Duplicates {
     private final LongSupplier nanos;
     private final AtomicReferenceArray<Seen> ring = new AtomicReferenceArray<>(REMEMBERED_MAX);
     private final Fingerprint.Table texts = new Fingerprint.Table(REMEMBERED_MAX);
-    private final AtomicLong added = new AtomicLong();
+    private final AtomicInteger added = new AtomicInteger();
 
     /** @param postsMax under how many posts a text may appear within the {@link #WINDOW}; 0 for any number */
     Duplicates(int postsMax, LongSupplier nanos) {
@@ -74,19 +74,16 @@ final class Duplicates {
                         .isPresent();
     }
 
-    /** Searches from the newest text to the oldest. Concurrent copies can miss each other, which lets a few more pass. */
+    /** Concurrent copies can miss each other, which lets a few more pass. */
     private boolean add(Seen fresh) {
-        long number = added.getAndIncrement();
-        ring.set(slot(number), fresh);
-        texts.set(slot(number), fresh.text);
+        int oldest = added.getAndIncrement() & (REMEMBERED_MAX - 1);
+        ring.set(oldest, fresh);
+        texts.set(oldest, fresh.text);
         Set<Long> places = new HashSet<>();
-        for (long older = number - 1; older >= 0 && older > number - REMEMBERED_MAX; older--) {
-            Seen seen = texts.resembles(slot(older), fresh.text) ? ring.get(slot(older)) : null;
-            if (seen == null || seen.commentHash == fresh.commentHash) {
+        for (int slot = texts.find(fresh.text, 0); slot >= 0; slot = texts.find(fresh.text, slot + 1)) {
+            Seen seen = ring.get(slot);
+            if (seen == null || seen.commentHash == fresh.commentHash || fresh.nanos - seen.nanos > WINDOW.toNanos()) {
                 continue;
-            }
-            if (fresh.nanos - seen.nanos > WINDOW.toNanos()) {
-                break;
             }
             boolean isElsewhere = seen.postHash != fresh.postHash;
             if ((isElsewhere || seen.userHash == fresh.userHash)
@@ -97,9 +94,5 @@ final class Duplicates {
             }
         }
         return false;
-    }
-
-    private static int slot(long number) {
-        return (int) (number & (REMEMBERED_MAX - 1));
     }
 }

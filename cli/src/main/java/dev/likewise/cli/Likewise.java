@@ -28,6 +28,7 @@ import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.WaitCommand;
 import dev.likewise.cli.consumer.archive.ArchiveCommand;
 import dev.likewise.cli.consumer.notify.NotifyCommand;
+import dev.likewise.cli.local.CertificatesCommand;
 import dev.likewise.cli.local.CredentialCommand;
 import dev.likewise.cli.local.DemoCommand;
 import dev.likewise.cli.local.DevCommand;
@@ -142,6 +143,7 @@ public final class Likewise extends CommandGroup {
         sections.put(
                 "Other",
                 List.of(
+                        command(new CertificatesCommand(), "Create or renew the TLS certificates of nodes"),
                         command(new CredentialCommand(), "Create a token for the admin port"),
                         command(new TokenCommand(), "Sign a token for development"),
                         command(new CompletionCommand(), "Print a completion script for bash or zsh"),
@@ -193,7 +195,7 @@ public final class Likewise extends CommandGroup {
             for (int i = 0; i < commands.size(); i++) {
                 CommandSpec command = commands.get(i).getCommandSpec();
                 text.append("%-9s".formatted(i == 0 ? title : ""))
-                        .append(help.colorScheme().commandText("%-12s".formatted(command.name())))
+                        .append(help.colorScheme().commandText("%-14s".formatted(command.name())))
                         .append(command.usageMessage().header()[0])
                         .append('\n');
             }

@@ -72,6 +72,7 @@ class CommandOptionsTest {
             new Use("backup", ADMIN, "--to DIR/backups"),
             new Use("import", ADMIN, "DIR/taps.csv"),
             new Use("token", "--user", null),
+            new Use("certificates", "", null),
             new Use("credential", "", null),
             new Use("node", "", null),
             new Use("gateway", "", null),

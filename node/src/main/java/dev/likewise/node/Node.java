@@ -18,7 +18,10 @@ import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.ops.console.LocalServers;
+import dev.likewise.node.runtime.disk.DataHome;
+import dev.likewise.node.runtime.disk.DiskException;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
+import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
@@ -91,6 +94,27 @@ public final class Node implements AutoCloseable {
      */
     public static Node start(NodeConfig config, LocalRegions regions) {
         return launch(config, Optional.of(regions));
+    }
+
+    /**
+     * Creates the data directory of a new cluster's first node, which then starts without the setting {@code bootstrap}.
+     * Blocks; durable on return.
+     *
+     * @throws StartException if the directory is not empty or not writable
+     * @throws StoreException if the disk fails
+     */
+    public static void initialize(NodeConfig config) {
+        if (RocksNodeStore.exists(config.data())) {
+            throw new StartException(
+                    "data: '" + config.data() + "' is already initialized: start the node without --init", null);
+        }
+        try {
+            new DataHome(config.with("bootstrap", "true"))
+                    .open(Optional.empty())
+                    .close();
+        } catch (DiskException e) {
+            throw new StartException(e.getMessage(), e);
+        }
     }
 
     private static Node launch(NodeConfig config, Optional<LocalServers> regions) {

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,8 +32,9 @@ import picocli.CommandLine.Option;
 /** {@code likewise cluster wait}. */
 @Command(
         name = "wait",
-        description = "Waits until all given nodes have joined the same cluster and have equal digests for all shards."
-                + " After --timeout (default: 30s) it shows the differences and exits with status 1.",
+        description =
+                "Waits until all given nodes are running, have joined the same cluster and have equal digests for all shards."
+                        + " After --timeout (default: 30s) it shows the differences and exits with status 1.",
         footer = {
             "",
             "Examples:",
@@ -56,8 +58,10 @@ public final class WaitCommand extends ClientCommand {
             throw Failure.usage("cluster wait needs at least two nodes: specify --admin once for each");
         }
         Polling polling = new Polling(shell.time(), timeoutOr(TIMEOUT));
+        Supplier<List<Digests>> request =
+                () -> polling.retry(() -> digests(nodes), outage -> output.note("waiting: " + outage.getMessage()));
         Comparison comparison =
-                polling.until(Comparison::converged, () -> Comparison.of(digests(nodes), polling.waited()));
+                polling.until(Comparison::converged, () -> Comparison.of(request.get(), polling.waited()));
         if (output.isJson()) {
             output.json(comparison);
         } else {

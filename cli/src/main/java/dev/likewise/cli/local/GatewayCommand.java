@@ -7,6 +7,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Preflight;
+import dev.likewise.node.config.ApiSettings.TlsSettings;
 import dev.likewise.node.config.GatewayConfig;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,7 +81,7 @@ public final class GatewayCommand extends BaseCommand {
             while (!gateway.status().ready() && !Thread.currentThread().isInterrupted()) {
                 shell.time().pause(PAUSE);
             }
-            output.result(ready(gateway), "ready");
+            output.result(ready(gateway, config.api().tls()), "ready");
             shell.stop().await();
         }
         return ExitCode.OK;
@@ -111,11 +112,11 @@ public final class GatewayCommand extends BaseCommand {
         }
     }
 
-    private static Map<String, Object> ready(Gateway gateway) {
+    private static Map<String, Object> ready(Gateway gateway, TlsSettings tls) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ready", true);
-        json.put("http", NodeCommand.url(gateway.httpAddress()));
-        json.put("admin", NodeCommand.url(gateway.adminAddress()));
+        json.put("http", NodeCommand.url(gateway.httpAddress(), tls.http().isPresent()));
+        json.put("admin", NodeCommand.url(gateway.adminAddress(), tls.admin().isPresent()));
         gateway.redisAddress().ifPresent(address -> json.put("redis", NodeCommand.text(address)));
         return json;
     }

@@ -106,8 +106,8 @@ final class LocalCluster implements AutoCloseable {
                     config.region(),
                     config.name(),
                     node,
-                    NodeCommand.url(node.httpAddress()),
-                    NodeCommand.url(node.adminAddress()),
+                    NodeCommand.url(node.httpAddress(), false),
+                    NodeCommand.url(node.adminAddress(), false),
                     NodeCommand.text(node.gossipAddress())));
         }
     }
@@ -119,7 +119,10 @@ final class LocalCluster implements AutoCloseable {
             Gateway gateway = startOrExplain(() -> GatewayCommand.start(config, console));
             regions.addGateway(region, config.name(), gateway.http());
             gateways.add(new LocalGateway(
-                    region, gateway, NodeCommand.url(gateway.httpAddress()), NodeCommand.url(gateway.adminAddress())));
+                    region,
+                    gateway,
+                    NodeCommand.url(gateway.httpAddress(), false),
+                    NodeCommand.url(gateway.adminAddress(), false)));
         }
     }
 

@@ -10,6 +10,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.Preflight;
+import dev.likewise.node.config.ApiSettings.TlsSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.store.StoreException;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,6 +54,7 @@ import picocli.CommandLine.Unmatched;
             "Examples:",
             "  likewise node --cluster demo --region us --name us-1 --data ~/likewise/us --bootstrap",
             "  likewise node --config eu.properties --http 127.0.0.1:8081 --peer 127.0.0.1:9080",
+            "  likewise node --config eu.properties --init",
             "  likewise node --config eu.properties --check",
             "  likewise node --config eu.properties --print-config"
         })
@@ -69,14 +72,28 @@ public final class NodeCommand extends BaseCommand {
                     "Validate the settings, keys, certificates and data directory, and exit. Changes nothing, and also works while the node is running.")
     boolean check;
 
+    @Option(
+            names = "--init",
+            description = "Like --check, but also create the data directory for the first node of a new cluster. The"
+                    + " node then needs no --bootstrap, and cannot start a second cluster if it loses its disk.")
+    boolean init;
+
     @Unmatched
     List<String> settings = new ArrayList<>();
 
     @Override
     protected int run(Output output) {
-        rejectUnless(!check, "with --check", "--print-config");
+        rejectUnless(!check, "with --check", "--print-config", "--init");
+        rejectUnless(!init, "with --init", "--print-config");
         NodeConfig config = config();
-        if (check) {
+        if (init) {
+            List<String> warnings = check(config.with("bootstrap", "true"));
+            translate(config, () -> {
+                Node.initialize(config);
+                return null;
+            });
+            printValid(warnings, output, "initialized " + config.data() + " for a new cluster: now start the node");
+        } else if (check) {
             printValid(check(config), output);
         } else if (printConfig) {
             print(config.effective(), output);
@@ -104,18 +121,18 @@ public final class NodeCommand extends BaseCommand {
     }
 
     private static List<String> check(NodeConfig config) {
-        try {
-            return Preflight.check(config);
-        } catch (StartException e) {
-            throw Failure.usage(e.getMessage(), e);
-        }
+        return translate(config, () -> Preflight.check(config));
     }
 
     static void printValid(List<String> warnings, Output output) {
+        printValid(warnings, output, "the configuration is valid");
+    }
+
+    private static void printValid(List<String> warnings, Output output, String result) {
         if (!output.isJson()) {
             warnings.forEach(warning -> output.line("warning: " + warning));
         }
-        output.result(new TreeMap<>(Map.of("valid", true, "warnings", warnings)), "the configuration is valid");
+        output.result(new TreeMap<>(Map.of("valid", true, "warnings", warnings)), result);
     }
 
     static void print(Map<String, String> settings, Output output) {
@@ -138,17 +155,17 @@ public final class NodeCommand extends BaseCommand {
             shell.stop().onStop(node::close);
             Preflight.warnings(config).forEach(LoggerFactory.getLogger(Preflight.class)::warn);
             awaitReady(node, shell.time());
-            output.result(ready(node), "ready");
+            output.result(ready(node, config.api().tls()), "ready");
             shell.stop().await();
         }
     }
 
-    private static Map<String, Object> ready(Node node) {
+    private static Map<String, Object> ready(Node node, TlsSettings tls) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ready", true);
         json.put("replica", node.view().self());
-        json.put("http", url(node.httpAddress()));
-        json.put("admin", url(node.adminAddress()));
+        json.put("http", url(node.httpAddress(), tls.http().isPresent()));
+        json.put("admin", url(node.adminAddress(), tls.admin().isPresent()));
         json.put("gossip", text(node.gossipAddress()));
         return json;
     }
@@ -188,8 +205,13 @@ public final class NodeCommand extends BaseCommand {
      * @throws Failure if the settings do not fit the machine or the data, or the disk fails
      */
     static Node start(NodeConfig config, Optional<LocalRegions> console) {
+        return translate(config, () -> console.isPresent() ? Node.start(config, console.get()) : Node.start(config));
+    }
+
+    /** Turns a node's errors into those of the command. */
+    private static <T> T translate(NodeConfig config, Supplier<T> action) {
         try {
-            return console.isPresent() ? Node.start(config, console.get()) : Node.start(config);
+            return action.get();
         } catch (StartException e) {
             throw Failure.usage(e.getMessage(), e);
         } catch (StoreException e) {
@@ -205,8 +227,8 @@ public final class NodeCommand extends BaseCommand {
         }
     }
 
-    static String url(InetSocketAddress address) {
-        return "http://" + text(address);
+    static String url(InetSocketAddress address, boolean tls) {
+        return (tls ? "https://" : "http://") + text(address);
     }
 
     /** {@code host:port} for a client on this machine. */

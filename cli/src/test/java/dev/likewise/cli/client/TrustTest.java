@@ -115,8 +115,11 @@ class TrustTest {
                     .filter(line -> line.contains("cluster peers --admin"))
                     .findFirst()
                     .orElseThrow();
-            CommandRun run = CommandRun.of(
-                    advice.substring(advice.indexOf("cluster peers")).split(" "));
+            // Expands the variable as a shell on the node's machine does. packaging/checks/deploy covers the other
+            // case.
+            CommandRun run = CommandRun.of(advice.substring(advice.indexOf("cluster peers"))
+                    .replaceAll("\\$\\{LIKEWISE_CA_FILE:-(.*)}", "$1")
+                    .split(" "));
 
             assertThat(run.out()).as(run.toString()).contains("127.0.0.1:1");
         }

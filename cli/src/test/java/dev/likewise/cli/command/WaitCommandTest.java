@@ -82,11 +82,10 @@ class WaitCommandTest {
         CommandRun run = CommandRun.of("cluster", "wait", "--converged", "--admin", us.url(), "--admin", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
-        assertThat(run.err())
-                .contains(us.url())
-                .contains(eu.url())
-                .contains("--admin")
-                .hasLineCount(1);
+        assertThat(run.err().lines())
+                .as("a note at once, and the error after the timeout")
+                .hasSize(2)
+                .allSatisfy(line -> assertThat(line).contains(us.url(), eu.url(), "--admin"));
     }
 
     @Test
@@ -98,12 +97,12 @@ class WaitCommandTest {
     }
 
     @Test
-    void waitsThroughABriefOutage() {
+    void waitsForAStartingNodeAndThroughABriefOutage() {
         AtomicInteger looks = new AtomicInteger();
         us.responding(request -> state("us/us-1/a", "e0", "e1"));
         eu.responding(request -> switch (looks.incrementAndGet()) {
-            case 1 -> state("eu/eu-1/b", "e0", "old");
-            case 2, 3 -> Reply.problem(503, "starting");
+            case 2 -> state("eu/eu-1/b", "e0", "old");
+            case 1, 3, 4 -> Reply.problem(503, "starting");
             default -> state("eu/eu-1/b", "e0", "e1");
         });
 

@@ -97,6 +97,24 @@ class CheckOptionTest {
     }
 
     @Test
+    void initStandsInForBootstrapOnce() throws IOException {
+        String node = NODE.replace(" --bootstrap", "");
+        assertThat(CommandRun.of(words(node + " --init --keys-dir DIR")).err()).contains("admin.credentials");
+        assertThat(dir).isEmptyDirectory();
+
+        assertThat(CommandRun.of(words(node + " --init")).exitCode()).isEqualTo(ExitCode.OK);
+        try (RunningCommand running = new RunningCommand(words(node))) {
+            assertThat(running.out()).contains("ready");
+        }
+
+        List<String> before = files();
+        CommandRun again = CommandRun.of(words(node + " --init"));
+        assertThat(again.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(again.err()).contains("already initialized");
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
     void dataInMemoryPassesWithAWarning() {
         assumeTrue(Files.isWritable(Path.of("/dev/shm")));
 

@@ -62,11 +62,11 @@ public final class Forum implements AutoCloseable {
     }
 
     public String url() {
-        return NodeCommand.url(node.httpAddress());
+        return NodeCommand.url(node.httpAddress(), false);
     }
 
     public String admin() {
-        return NodeCommand.url(node.adminAddress());
+        return NodeCommand.url(node.adminAddress(), false);
     }
 
     /** Runs a command against this node. */
@@ -78,15 +78,15 @@ public final class Forum implements AutoCloseable {
     static CommandRun run(Node node, String command, String... more) {
         List<String> line = new ArrayList<>(List.of(command));
         if (List.of(more).contains("--admin")) {
-            line.addAll(List.of("--admin", NodeCommand.url(node.adminAddress())));
+            line.addAll(List.of("--admin", NodeCommand.url(node.adminAddress(), false)));
         }
         line.addAll(List.of(more));
         return CommandRun.withNodes(
                 Map.of(
                         "LIKEWISE_ADMIN",
-                        NodeCommand.url(node.adminAddress()),
+                        NodeCommand.url(node.adminAddress(), false),
                         "LIKEWISE_URL",
-                        NodeCommand.url(node.httpAddress())),
+                        NodeCommand.url(node.httpAddress(), false)),
                 line.toArray(String[]::new));
     }
 
@@ -105,7 +105,7 @@ public final class Forum implements AutoCloseable {
     static String call(Node node, String user, String request, String json) {
         String[] parts = request.split(" ");
         HttpResponse<String> response = HTTP.sendAsync(
-                        HttpRequest.newBuilder(URI.create(NodeCommand.url(node.httpAddress()) + parts[1]))
+                        HttpRequest.newBuilder(URI.create(NodeCommand.url(node.httpAddress(), false) + parts[1]))
                                 .header("X-User-Id", user)
                                 .header(
                                         "Content-Type",

@@ -345,7 +345,7 @@ class MovingTest {
     }
 
     private static String admin(Node node) {
-        return NodeCommand.url(node.adminAddress());
+        return NodeCommand.url(node.adminAddress(), false);
     }
 
     private static String gossip(Node node) {

@@ -171,9 +171,10 @@ class NodeCommandTest {
     private void assertNoAgreement(String setting, String value, String reason) {
         try (Node us = start("us", setting, value);
                 Node eu = start("eu", setting, value)) {
-            String urls = " --url " + NodeCommand.url(us.httpAddress()) + " --url " + NodeCommand.url(eu.httpAddress());
-            String admins =
-                    " --admin " + NodeCommand.url(us.adminAddress()) + " --admin " + NodeCommand.url(eu.adminAddress());
+            String urls = " --url " + NodeCommand.url(us.httpAddress(), false) + " --url "
+                    + NodeCommand.url(eu.httpAddress(), false);
+            String admins = " --admin " + NodeCommand.url(us.adminAddress(), false) + " --admin "
+                    + NodeCommand.url(eu.adminAddress(), false);
             for (String line :
                     List.of("vector --compare p" + urls, "cluster wait --converged" + admins, "status" + admins)) {
                 CommandRun run = CommandRun.of(line.split(" "));

@@ -166,7 +166,8 @@ public record ApiSettings(
                     name = "admin",
                     agree = LOCAL,
                     value = "127.0.0.1:7080",
-                    help = "The listen address for operators.")
+                    help = "The listen address for operators. With keys-dir, the default is port 7080 of the gossip"
+                            + " host.")
             InetSocketAddress admin,
 
             @Setting(
@@ -182,8 +183,8 @@ public record ApiSettings(
                     agree = LOCAL,
                     pattern = HostPort.BASE_URL,
                     expected = "like https://eu.example",
-                    help = "The base URL at which clients reach this process, if it differs from the http"
-                            + " address.")
+                    help = "The base URL at which clients reach this process. A node's default is the http address,"
+                            + " with the host of the public port's certificate if that names exactly one.")
             Optional<String> advertiseHttp,
 
             @Setting(

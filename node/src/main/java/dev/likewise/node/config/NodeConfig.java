@@ -95,7 +95,11 @@ public final class NodeConfig {
         values.requireDifferentPorts("gossip", "admin");
         values.requireDifferentPorts("redis", "gossip");
         api().requireProtected(
-                        values, "gossip", node.gossip(), values.has("gossip-tls-cert-file"), "gossip-tls-cert-file");
+                        values,
+                        "gossip",
+                        node.gossip(),
+                        values.has("gossip-tls-cert-file"),
+                        "keys-dir or gossip-tls-cert-file");
     }
 
     /** Returns every setting's formatted value, which is empty if it has none. Secrets appear only as file names. */

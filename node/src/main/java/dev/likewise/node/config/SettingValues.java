@@ -3,6 +3,8 @@ package dev.likewise.node.config;
 import dev.likewise.node.config.SettingSources.RawValue;
 import java.lang.reflect.RecordComponent;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -56,7 +58,8 @@ final class SettingValues {
         if (values.get("rate-address").equals(List.of(0))) {
             setDefault(0, "rate-new-posts");
         }
-        if (given.containsKey("tls-cert-file")) {
+        values.getOrDefault("keys-dir", List.of()).forEach(keys -> applyKeysDirectory((Path) keys));
+        if (!values.get("tls-cert-file").isEmpty()) {
             setDefault(MemoryShares.connections(true), "connections-max");
         }
         if (values.containsKey("data")) {
@@ -65,6 +68,21 @@ final class SettingValues {
             jwtSetting()
                     .ifPresent(name -> setDefault(data.resolve(AuthSettings.JwtSettings.OWN_CACHE), "jwt-cache-file"));
         }
+    }
+
+    /** A missing file never leaves a port unprotected: it is either replaced by the node's own, or an error later. */
+    private void applyKeysDirectory(Path keys) {
+        setDefault(keys.resolve("ca.pem"), "gossip-tls-ca-file");
+        setDefault(keys.resolve("node.pem"), "gossip-tls-cert-file", "admin-tls-cert-file");
+        setDefault(keys.resolve("node.key"), "gossip-tls-key-file", "admin-tls-key-file");
+        setDefault(keys.resolve("admin.credentials"), "admin-credentials-file");
+        boolean hasPublic = Stream.of("public.pem", "public.key")
+                .anyMatch(file -> Files.exists(keys.resolve(file), LinkOption.NOFOLLOW_LINKS));
+        setDefault(keys.resolve(hasPublic ? "public.pem" : "node.pem"), "tls-cert-file");
+        setDefault(keys.resolve(hasPublic ? "public.key" : "node.key"), "tls-key-file");
+        InetSocketAddress gossip = (InetSocketAddress) values.get("gossip").get(0);
+        InetSocketAddress admin = (InetSocketAddress) values.get("admin").get(0);
+        setDefault(new InetSocketAddress(gossip.getAddress(), admin.getPort()), "admin");
     }
 
     /** Returns the name of a setting for {@code auth jwt} that was changed from its default. */

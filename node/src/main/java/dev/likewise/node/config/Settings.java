@@ -101,8 +101,8 @@ public record Settings(
             @Setting(
                     name = "peer",
                     agree = LOCAL,
-                    help = "The gossip address of another node. One peer is enough to discover all nodes. This"
-                            + " node's own address is ignored.")
+                    help = "The gossip address of a node, from which the others are discovered. List one in every"
+                            + " region. This node's own address is ignored, so all nodes can have the same list.")
             List<HostPort> peers,
 
             @Setting(
@@ -138,8 +138,22 @@ public record Settings(
                     help = "Allow link, clock and disk faults to be injected through the admin port.")
             boolean chaos) {}
 
-    /** The certificates of the gossip port. The files are reloaded when they change. */
+    /**
+     * The certificates of the gossip port. The files are reloaded when they change.
+     *
+     * @param keysDir has already supplied the defaults of the other settings
+     */
     public record GossipTlsSettings(
+            @Setting(
+                    name = "keys-dir",
+                    agree = LOCAL,
+                    expected = "a directory",
+                    help = "Protects all ports of a node with TLS, and the admin port with tokens. The directory has"
+                            + " ca.pem, node.pem and node.key from 'likewise certificates', and admin.credentials."
+                            + " The public port uses public.pem and public.key if they exist at startup, and otherwise"
+                            + " node.pem. A setting for a single file takes precedence.")
+            Optional<Path> keysDir,
+
             @Setting(
                     name = "gossip-tls-cert-file",
                     agree = LOCAL,

@@ -8,9 +8,13 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The files of a certificate and its key.
@@ -22,8 +26,30 @@ import java.util.List;
 public record TlsFiles(PemFile certificates, PemFile key, long checkMillis) {
     public static final long CHECK_MILLIS = 10_000;
 
+    /** GeneralName in RFC 5280: dNSName and iPAddress. */
+    private static final Set<Object> HOST_NAME_TYPES = Set.of(2, 7);
+
     public List<Path> paths() {
         return List.of(certificates.path(), key.path());
+    }
+
+    /**
+     * Returns the host name or IP address of the certificate, if it has exactly one and that is not a wildcard. Blocks.
+     *
+     * @throws IOException if the certificate is unreadable
+     */
+    public Optional<String> onlyHost() throws IOException {
+        try {
+            List<String> hosts = Stream.ofNullable(
+                            certificates.certificates("PEM certificates")[0].getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> HOST_NAME_TYPES.contains(name.get(0)))
+                    .map(name -> (String) name.get(1))
+                    .toList();
+            return hosts.stream().findFirst().filter(host -> hosts.size() == 1 && !host.contains("*"));
+        } catch (CertificateParsingException e) {
+            return Optional.empty();
+        }
     }
 
     /**

@@ -44,7 +44,7 @@ class ConfigurationReferenceTest {
             new Chapter("Comments and reactions", List.of(CommentSettings.class)),
             new Chapter("Relations", List.of(RelationSettings.class)),
             new Chapter("Viewers and trending posts", List.of(ViewerSettings.class)),
-            new Chapter("TLS", List.of(TlsSettings.class, GossipTlsSettings.class)),
+            new Chapter("TLS", List.of(GossipTlsSettings.class, TlsSettings.class)),
             new Chapter("Write path", List.of(EngineSettings.class)),
             new Chapter("Memory", List.of(ApiSettings.class)),
             new Chapter("Audits", List.of(AuditSettings.class)),

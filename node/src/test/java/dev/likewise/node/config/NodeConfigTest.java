@@ -64,6 +64,28 @@ class NodeConfigTest {
     }
 
     @Test
+    void keysDirProtectsEveryPortEvenIfFilesAreMissing() throws IOException {
+        Map<String, String> settings = Map.of("LIKEWISE_KEYS_DIR", dir.toString(), "LIKEWISE_GOSSIP", "192.0.2.1:9080");
+
+        assertThat(NodeConfig.parse(REQUIRED, settings).effective())
+                .containsEntry("admin", "192.0.2.1:7080")
+                .containsEntry("admin-credentials-file", dir + "/admin.credentials")
+                .containsEntry("admin-tls-cert-file", dir + "/node.pem")
+                .containsEntry("gossip-tls-ca-file", dir + "/ca.pem")
+                .containsEntry("tls-key-file", dir + "/node.key")
+                .containsEntry("connections-max", "" + MemoryShares.connections(true));
+
+        Files.createSymbolicLink(dir.resolve("public.pem"), dir.resolve("missing"));
+        assertThat(NodeConfig.parse(REQUIRED, settings)
+                        .with(Map.of("admin", "127.0.0.1:1", "gossip-tls-ca-file", "other.pem"))
+                        .effective())
+                .containsEntry("tls-cert-file", dir + "/public.pem")
+                .containsEntry("tls-key-file", dir + "/public.key")
+                .containsEntry("admin", "127.0.0.1:1")
+                .containsEntry("gossip-tls-ca-file", "other.pem");
+    }
+
+    @Test
     void theEnvironmentCanNameTheFile() throws IOException {
         Path file = dir.resolve("node.properties");
         Files.writeString(file, "shards=4\n");
@@ -119,7 +141,7 @@ class NodeConfigTest {
                     filter-url | http://a:0/f | filter-url: 'http://a:0/f' in --filter-url (expected: like https://filter.example/check)
                     likers-visibility | nobody | likers-visibility: 'nobody' in --likers-visibility (expected: everyone or users or scope)
                     http | 0.0.0.0:8080 | http: 0.0.0.0:8080 (expected: a loopback address; others need auth jwt or auth visitor, or --insecure)
-                    gossip | 0.0.0.0:9080 | gossip: 0.0.0.0:9080 (expected: a loopback address; others need gossip-tls-cert-file, or --insecure)
+                    gossip | 0.0.0.0:9080 | gossip: 0.0.0.0:9080 (expected: a loopback address; others need keys-dir or gossip-tls-cert-file, or --insecure)
                     admin | 0.0.0.0:7080 | admin: 0.0.0.0:7080 (expected: a loopback address; others need admin-credentials-file, or --insecure)
                     admin | 127.0.0.1:8080 | admin: 127.0.0.1:8080 (expected: another port than http)
                     gossip-tls-cert-file | /c.pem | gossip-tls-cert-file: /c.pem (expected: with gossip-tls-key-file)

@@ -114,12 +114,13 @@ public final class HealthMonitor implements AutoCloseable {
     private Machine machine(String admin) {
         String node = config.region() + "/" + config.name();
         String options = "--admin " + quoted(admin)
-                // The node's own certificate is the one trust anchor that is certain to be on its machine.
+                // The node's own certificate is the one trust anchor that is certain to be on its machine. The
+                // variable lets the command work on an operator's machine too.
                 + config.api()
                         .tls()
                         .admin()
-                        .map(tls ->
-                                " --ca-file " + quoted(tls.certificates().path().toAbsolutePath()))
+                        .map(tls -> " --ca-file ${LIKEWISE_CA_FILE:-"
+                                + Formats.path(tls.certificates().path()) + "}")
                         .orElse("");
         return new Machine(node, admin, options, startStep(config, System.getenv(), ownUnit()));
     }

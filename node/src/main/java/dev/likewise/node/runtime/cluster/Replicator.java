@@ -16,6 +16,7 @@ import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.runtime.peer.PeerLinks.LocalNode;
 import dev.likewise.node.runtime.peer.PeerSettings;
+import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.link.Gossip;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -98,7 +100,8 @@ public final class Replicator implements EngineListener, AutoCloseable {
                             : "joining: waiting for a peer to provide a snapshot; dialing {}",
                     config.peers().isEmpty() ? "the known members" : String.join(", ", config.peers()));
         }
-        InetSocketAddress address = links.start((bound, driver) -> gossip(bound, http, driver), health);
+        String url = publicUrl(http);
+        InetSocketAddress address = links.start((bound, driver) -> gossip(bound, url, driver), health);
         store.onDamage(found -> links.storeDamaged(DAMAGED + found));
         lifecycle.after(Phase.JOINING, links::announceSynced);
         // Compare clocks before the first write, because bad timestamps distort conflict resolution for a long time.
@@ -116,14 +119,25 @@ public final class Replicator implements EngineListener, AutoCloseable {
         siblings.catchUp(() -> lifecycle.complete(Phase.CATCHING_UP), canServe ? CATCH_UP_MILLIS : 0);
     }
 
-    private Gossip gossip(InetSocketAddress bound, InetSocketAddress http, LinkDriver driver) {
+    /** With TLS, a client can use only a host that the certificate names. */
+    private String publicUrl(InetSocketAddress http) throws IOException {
+        Optional<TlsFiles> tls = config.api().tls().http();
+        String guess = tls.isEmpty()
+                ? "http://" + HostPort.advertised(http)
+                : "https://"
+                        + tls.get()
+                                .onlyHost()
+                                .map(host -> new HostPort(host, http.getPort()).toString())
+                                .orElseGet(() -> HostPort.advertised(http));
+        return config.api().ports().advertiseHttp().orElse(guess);
+    }
+
+    private Gossip gossip(InetSocketAddress bound, String url, LinkDriver driver) {
         String link = config.settings()
                 .node()
                 .advertiseGossip()
                 .map(Object::toString)
                 .orElseGet(() -> HostPort.advertised(bound));
-        String scheme = config.api().tls().certFile().isPresent() ? "https" : "http";
-        String url = config.api().ports().advertiseHttp().orElseGet(() -> scheme + "://" + HostPort.advertised(http));
         Gossip gossip = new Gossip(
                 config.gossip(),
                 engine.self(),

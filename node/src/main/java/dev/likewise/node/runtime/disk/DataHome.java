@@ -136,7 +136,7 @@ public final class DataHome {
     private void requireCreatable() throws IOException {
         if (!config.bootstrap() && config.peers().isEmpty()) {
             throw DiskException.rejected("data: '" + config.data()
-                    + "' is empty (expected: --bootstrap for the first nodes of a cluster,"
+                    + "' is empty (expected: --bootstrap or one run with --init for the first node of a cluster,"
                     + " --peer HOST:PORT to join one, or the"
                     + " directory that this node had before)");
         }

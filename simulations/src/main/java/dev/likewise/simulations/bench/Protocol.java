@@ -47,7 +47,7 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
     static final Protocol NO_OP = read("no-op", "/v1/ping", "");
     /** Each request comes from another address, so that no rate limit applies. */
     static final Protocol NO_OP_TLS =
-            https(NO_OP.name, "GET /v1/ping", "", (out, tap) -> ByteBufUtil.writeAscii(out, forwardedFor() + "\r\n"));
+            https(NO_OP.name, like -> "GET /v1/ping", "", (out, tap) -> ByteBufUtil.writeAscii(out, forwardedFor() + "\r\n"));
 
     static final Protocol PAGE = read("page", FEED, AS_USER);
     static final Protocol HTTP = taps(
@@ -129,13 +129,18 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
     static Protocol signedIn(String algorithm) {
         String key = "Idempotency-Key: " + KEY + "\r\n";
         return https(
-                algorithm, "POST /v1/posts/" + POST + "/likes", key, (out, tap) -> out.writeBytes(tap.credentials));
+                algorithm,
+                like -> (like ? "POST" : "DELETE") + " /v1/posts/" + POST + "/likes",
+                key,
+                (out, tap) -> out.writeBytes(tap.credentials));
     }
 
     /** @param rest appends the remaining headers and the empty line */
-    private static Protocol https(String name, String target, String headers, BiConsumer<ByteBuf, Traffic.Tap> rest) {
-        Template request = new Template(target + " HTTP/1.1\r\nHost: localhost\r\n" + headers, rest);
-        return new Protocol(name, Wire.HTTPS, 1, new Template(""), request, request);
+    private static Protocol https(
+            String name, Function<Boolean, String> target, String headers, BiConsumer<ByteBuf, Traffic.Tap> rest) {
+        Function<Boolean, Template> request =
+                like -> new Template(target.apply(like) + " HTTP/1.1\r\nHost: localhost\r\n" + headers, rest);
+        return new Protocol(name, Wire.HTTPS, 1, new Template(""), request.apply(true), request.apply(false));
     }
 
     /** Returns a load balancer's header for a random client. Consecutive addresses would share a network's limits. */

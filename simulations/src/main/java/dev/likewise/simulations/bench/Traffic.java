@@ -49,7 +49,7 @@ abstract class Traffic {
     private long total;
     private Tokens tokens;
 
-    private Traffic(int posts) {
+    Traffic(int posts) {
         this(UNUSED_POST.getAndAdd(posts), posts);
     }
 

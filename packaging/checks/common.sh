@@ -62,6 +62,16 @@ localhost_certificate() {
         -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout "$1.key" -out "$1.pem" 2>/dev/null
 }
 
+# systemd_container IMAGE OPTION…: starts a container without a network, and prints its id. systemd needs these rights
+# to build the sandbox of a service, and control groups that it may write to. It starts only the journal, because the
+# rest of a boot is for a machine of its own.
+systemd_container() {
+    docker run -d --cap-add SYS_ADMIN --cap-add SYS_PTRACE --security-opt apparmor=unconfined --cgroupns private \
+        --network none --tmpfs /run -e container=docker "${@:2}" "$1" sh -c '
+        umount -R /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup
+        rm -r /lib/systemd/system/sysinit.target.wants && exec /lib/systemd/systemd --unit=systemd-journald.service'
+}
+
 # like_in_both_cells URL SECRET-FILE: eight users like the post p. Each half of the users' range has some of them.
 like_in_both_cells() {
     local user signed

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154
 # A real Kubernetes of one machine, for the check of the chart. It must run in network, mount and process namespaces of
 # its own: then it reaches nothing outside, and ends with the check.
 
@@ -103,7 +103,20 @@ END
         --node-ip 10.88.0.1 --node-labels topology.kubernetes.io/zone=a --oom-score-adj 0
     daemon kube-proxy --kubeconfig "$KUBECONFIG" --hostname-override machine --conntrack-max-per-core 0 \
         --cluster-cidr 10.88.0.0/24 --oom-score-adj 0
-    printf '. {\nkubernetes cluster.local {\nkubeconfig %s ci\n}\n}\n' "$KUBECONFIG" >"$scratch/Corefile"
+    # The rewrite stands in for the DNS names and load balancers between two Kubernetes clusters.
+    cat >"$scratch/Corefile" <<END
+. {
+    rewrite name regex ^(likewise-[0-9])\.(eu|us)\.internal\.example\.\$ {1}-gossip.likewise-{2}.svc.cluster.local. answer auto
+    hosts /dev/null {
+        $provider login.example
+        $storage $bucket_host
+        fallthrough
+    }
+    kubernetes cluster.local {
+        kubeconfig $KUBECONFIG ci
+    }
+}
+END
     daemon coredns -conf "$scratch/Corefile"
 }
 

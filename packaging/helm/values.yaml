@@ -1,5 +1,5 @@
 # One release is one region. With cells, it is one region of one cell, or the gateways of one region.
-# docs/how-to/operate/kubernetes.md has the steps.
+# docs/how-to/operate/kubernetes.md has the steps, and docs/reference/helm.md the details.
 
 # Neither can change once the volumes exist. The certificate in secrets.link names spiffe://CLUSTER/REGION.
 cluster: prod
@@ -29,7 +29,7 @@ replicas: 3
 # and reaches no other region, would start a new cluster.
 bootstrap: false
 
-# Gossip addresses of nodes in other regions, like likewise-0.us.likewise.example:9080. One for each region is enough.
+# The gossip address of a node in every other region, like likewise-0.us.internal.example:9080. The chart adds this one's.
 peers: []
 
 image:

@@ -3571,7 +3571,7 @@ paths:
         Returns one page of what this cell stores about a user, without other people's private data. The pages search the
         whole store, so many are empty; continue on the same node until `next_cursor` is null. With cells, read every
         cell, with that cell's `range_from` and `range_to`. The response is 421 if the range is not the node's, or if the
-        request has no range and there are several cells. See `docs/how-to/operate/erasure.md`.
+        request has no range and there are several cells. See `docs/reference/cells.md`.
       requestBody:
         required: true
         content:

@@ -47,7 +47,8 @@ class RunbookPageTest {
         open("/console/runbooks#likewisenotwritable");
 
         browser.awaitText(":target", "LikewiseNotWritable");
-        assertThat(strings("pre", "each.textContent")).contains("curl 'http://NODE:7080/readyz?for=writes'");
+        assertThat(strings("pre", "each.textContent"))
+                .contains("curl --cacert \"$LIKEWISE_CA_FILE\" 'https://NODE:7080/readyz?for=writes'");
         browser.assertAccessible("runbook");
 
         browser.click("td a[href$='#a-disk-fails']");

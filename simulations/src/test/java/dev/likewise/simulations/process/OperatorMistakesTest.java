@@ -325,13 +325,13 @@ class OperatorMistakesTest {
     private void followGuide(String heading, NodeProcess node) throws IOException {
         String line = Files.readAllLines(GUIDE).stream()
                 .dropWhile(text -> !text.equals("## " + heading))
-                .filter(text -> text.startsWith("$ likewise restore"))
+                .filter(text -> text.contains("likewise restore "))
                 .findFirst()
                 .orElseThrow();
-        shell(line.substring(2)
+        shell(line.substring(line.indexOf("likewise restore "))
                 .replaceAll("[0-9a-f]{16}", production)
-                .replace("/var/backups", home.toString())
-                .replace("/var/lib/likewise/data", node.data().toString()));
+                .replace("$BACKUP", home.resolve("monday").toString())
+                .replaceFirst("--data \\S+", "--data " + node.data()));
     }
 
     private String advice(NodeProcess node, String words) {

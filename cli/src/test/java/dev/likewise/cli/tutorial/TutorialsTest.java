@@ -66,17 +66,17 @@ class TutorialsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "README.md, Quick start",
+        "README.md, Quick start|Why Likewise",
         "docs/how-to/integrate/relations.md, Add follows",
         "docs/how-to/integrate/authentication.md, Sign tokens with a shared secret",
         "docs/how-to/integrate/other-languages.md, Call the API over plain HTTP"
     })
-    void sectionWorksAsDocumented(String page, String heading) throws Throwable {
-        String section = Stream.of(Files.readString(ROOT.resolve(page)).split("(?m)^## "))
-                .filter(text -> text.startsWith(heading + "\n"))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(page + " has no section " + heading));
-        follow(section);
+    void sectionWorksAsDocumented(String page, String headings) throws Throwable {
+        List<String> sections = Stream.of(Files.readString(ROOT.resolve(page)).split("(?m)^## "))
+                .filter(text -> text.matches("(?s)(" + headings + ")\n.*"))
+                .toList();
+        assertThat(sections).as("%s in %s", headings, page).hasSameSizeAs(headings.split("\\|"));
+        follow(String.join("", sections));
     }
 
     private void follow(String markdown) throws Throwable {

@@ -4019,7 +4019,8 @@ components:
       description: >-
         A token from `likewise credential`. Each operation lists its roles, and the role `admin` may call all. A JWT with
         the scope `moderate` has the role `moderator`, and one with `events:read` or `events:everything` the role `feed`.
-        A token with another role receives 403.
+        A token with another role receives 403. The response to an accepted token has the header `Likewise-Caller`, with
+        its name and role in the form of a query string: `name=alice&role=operator`.
   parameters:
     feedContent:
       name: of

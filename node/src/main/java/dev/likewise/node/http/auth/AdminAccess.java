@@ -45,17 +45,17 @@ record AdminAccess(
         }
         Optional<Credential> credential = credentialOf(request);
         if (credential.isPresent()) {
-            request.setCaller(callerOf(credential.get()));
+            Credential one = credential.get();
+            request.signIn(callerOf(one), one.name(), one.role());
             next.run();
             return;
         }
         Requester logged = requester.onRejection(problem -> requester.reject(
                 problem.code() == ErrorCode.UNAUTHORIZED ? log.rejected(request, Caller.ANONYMOUS, problem) : problem));
         logged.guard(() -> signed.orElseThrow().identify(BearerCredentials.tokenOf(request), logged, caller -> {
-            if (!request.spec().isInScopeOf(caller)) {
-                throw forbidden(request, caller, "the token of the identity provider has no role here");
-            }
-            request.setCaller(caller);
+            String why = "the token of the identity provider has no role here";
+            Role role = request.spec().roleOf(caller).orElseThrow(() -> forbidden(request, caller, why));
+            request.signIn(caller, caller.user(), role);
             next.run();
         }));
     }

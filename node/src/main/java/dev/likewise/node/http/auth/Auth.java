@@ -203,7 +203,7 @@ public final class Auth implements Monitored, AutoCloseable {
             Runnable recorded = () -> log.record(spec.route(), request, responder);
             if (request.isForwarded() && spec.roles().contains(Role.FEED)) {
                 operators().identify(request, responder, recorded);
-            } else if (checksScopes && spec.isInScopeOf(request.caller())) {
+            } else if (checksScopes && spec.roleOf(request.caller()).isPresent()) {
                 recorded.run();
             } else {
                 spec.route().handle(request, responder);

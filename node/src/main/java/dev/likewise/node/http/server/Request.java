@@ -14,7 +14,9 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.AsciiString;
 import java.net.InetAddress;
+import java.net.URLEncoder;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +49,7 @@ public final class Request {
     private Age arrival;
     private volatile Client chargedTo;
     private Caller caller = Caller.ANONYMOUS;
+    private String signedInAs;
     private byte[] body = NO_BODY;
     private Object auditDetails;
     private boolean forwarded;
@@ -297,6 +300,16 @@ public final class Request {
     /** For {@link Dispatcher.Authenticator}. */
     public void setCaller(Caller who) {
         caller = who;
+    }
+
+    /** Sets the caller of the admin port. The response names it, so that a page can offer only what its role allows. */
+    public void signIn(Caller who, String name, Role role) {
+        caller = who;
+        signedInAs = "name=" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "&role=" + role.label();
+    }
+
+    HeaderBlock withCallerHeader(HeaderBlock headers) {
+        return signedInAs == null ? headers : headers.and("Likewise-Caller", signedInAs);
     }
 
     /** Whether the route's body is lines of JSON. */

@@ -417,9 +417,10 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             // A shared cache would show one caller's text to all others, and that caller knows its own id anyway.
             boolean omitsId = response.fixed().isPubliclyCacheable()
                     && requestContext.id().equals(head.headers().get(HeaderNames.REQUEST_ID));
+            HeaderBlock common = response.common(owner().commonHeaders());
             return new OutgoingResponse(
                     response,
-                    response.common(owner().commonHeaders()),
+                    request == null ? common : request.withCallerHeader(common),
                     cors,
                     omitsId ? "" : requestContext.id(),
                     framing,

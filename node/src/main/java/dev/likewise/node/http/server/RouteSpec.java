@@ -2,6 +2,7 @@ package dev.likewise.node.http.server;
 
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -73,9 +74,11 @@ public record RouteSpec(
         return new RouteSpec(method, template, media, body, route, open, EnumSet.of(first, others));
     }
 
-    /** Whether a caller has a scope that grants one of the route's roles. */
-    public boolean isInScopeOf(Caller caller) {
-        return roles.stream().flatMap(role -> role.scopes().stream()).anyMatch(caller::has);
+    /** Returns one of the route's roles that a scope of the caller grants. */
+    public Optional<Role> roleOf(Caller caller) {
+        return roles.stream()
+                .filter(role -> role.scopes().stream().anyMatch(caller::has))
+                .findFirst();
     }
 
     /** Returns a copy with another handler. */

@@ -10,6 +10,7 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.browser.Browser;
+import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.telemetry.Health;
@@ -22,6 +23,7 @@ import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +136,49 @@ class ClusterHealthTest {
             assertThat(browser.find(".regions a").getDomAttribute("href")).isEqualTo(admin(eu) + "/");
             browser.open(URI.create("about:blank"));
         }
+    }
+
+    @Test
+    void pagesNameTheCallerAndOfferOnlyWhatItsRoleAllows() throws Exception {
+        Path token = TestAuthority.write(dir.resolve("token"), TOKEN);
+        Path secret = TestAuthority.write(dir.resolve("secret"), TestTokens.SECRET);
+        browser.expectError("401");
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.start(cluster.config("us")
+                    .with("bootstrap", "true")
+                    .with(Map.of("auth", "jwt", "jwt-secret-file", secret.toString()))
+                    .with("admin-credentials-file", TestCredentials.of(token, "operator")));
+            cluster.start(cluster.config("eu"));
+            browser.open(URI.create(admin(us) + "/#tab=members"));
+
+            signIn(TOKEN, "Runbooks|operator (operator)|Sign out");
+            browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) tbody tr').length === 2");
+            assertThat(browser.all(".tab button, .side button")).isEmpty();
+
+            browser.click("nav a:last-child");
+            browser.open(URI.create("about:blank"));
+            browser.open(URI.create(admin(us) + "/#tab=members"));
+            signIn(TestCredentials.ADMIN, "Moderation|Runbooks|test (admin)|Sign out");
+            browser.awaitText(".tab button", "Retire\u2026");
+            browser.awaitText(".side button", "Audit everything now");
+
+            browser.click("nav a:first-child");
+            awaitNavigation("Health|test (admin)|Sign out");
+            browser.click(".top a:last-child");
+            signIn(TestTokens.longLived("Zo\u00eb & co", "moderate"), "Zo\u00eb & co (moderator)|Sign out");
+            browser.open(URI.create("about:blank"));
+        }
+    }
+
+    private static void signIn(String token, String navigation) {
+        browser.find("#token").sendKeys(token, Keys.ENTER);
+        awaitNavigation(navigation);
+    }
+
+    private static void awaitNavigation(String expected) {
+        browser.awaitTrue(
+                "[...document.querySelectorAll('.top nav > *')].map((each) => each.textContent).join('|') === '"
+                        + expected + "'");
     }
 
     private static String admin(Node node) {

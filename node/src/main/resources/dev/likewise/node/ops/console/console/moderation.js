@@ -1,7 +1,7 @@
 // The moderation page on a node's admin port: the queue, recent comments, one user's comments, and bans.
 import { h, masthead, plural, text } from "./dom.js";
 import { id, clientFor } from "./net.js";
-import { ensureAuthorized, withSignOut } from "./token.js";
+import { ensureAuthorized, hasRole, withSignOut } from "./token.js";
 
 const PAGE = 20;
 const EMPTY_POLL_MS = 5000;
@@ -53,7 +53,7 @@ export async function main() {
   document.title = "Moderation \u00b7 Likewise";
   const hint = "Use a token with the role moderator, or one from your identity provider with the scope moderate.";
   if (!(await ensureAuthorized(node, "/v1/admin/comments/queue?limit=1", hint))) return;
-  const bar = withSignOut(masthead("Moderation", { Health: "/" }));
+  const bar = withSignOut(masthead("Moderation", hasRole("operator") ? { Health: "/" } : {}));
   // A click on the current tab changes no URL, but should load what is new.
   const onclick = ({ target }) => target.ariaCurrent && show();
   tabs.append(...Object.entries(VIEWS).map(([name, { tab }]) => h("a", { href: "#" + name, text: tab, onclick })));

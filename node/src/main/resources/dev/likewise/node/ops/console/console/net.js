@@ -19,6 +19,9 @@ export const token = {
   set: (value) => sessionStorage.setItem("likewise-admin-token", value),
 };
 
+/** The `name` and `role` of the token, once the node has accepted it. Null on a port without credentials. */
+export let caller = null;
+
 /** Some responses have no body, and a proxy's error page is not JSON. */
 function json(content) {
   try {
@@ -50,6 +53,8 @@ export function clientFor(prefix) {
     } catch (e) {
       throw new Problem(0, ["TimeoutError", "AbortError"].includes(e.name) ? "no response within 5 s" : "cannot be reached");
     }
+    const signedIn = response.headers.get("Likewise-Caller");
+    if (signedIn) caller = Object.fromEntries(new URLSearchParams(signedIn));
     if (!response.ok) throw new Problem(response.status, json(content).detail ?? response.statusText);
     return content;
   }

@@ -7,7 +7,7 @@ import { clientFor, every, id } from "./net.js";
 import { makeReplication } from "./replication.js";
 import { linkedTo, makeMembers, stateOf } from "./retire.js";
 import { tabs } from "./tabs.js";
-import { ensureAuthorized, withSignOut } from "./token.js";
+import { ensureAuthorized, hasRole, withSignOut } from "./token.js";
 import { makeTrends } from "./trends.js";
 
 const POLL_MS = 1000;
@@ -95,14 +95,14 @@ async function pollMetrics(trends) {
 
 function makeBar(settings) {
   const insecure = settings.insecure === "true" ? h("span", { className: "badge bad", text: "insecure" }) : null;
-  return masthead("cluster " + settings.cluster, { Moderation: "/moderation", Runbooks: "/console/runbooks" }, insecure);
+  return masthead("cluster " + settings.cluster, { ...(hasRole("moderator") && { Moderation: "/moderation" }), Runbooks: "/console/runbooks" }, insecure);
 }
 
 function makeFacts() {
   const facts = table("This node", ["Property", "Value"]);
   facts.element.classList.add("facts");
   return {
-    element: h("section", { ariaLabel: "This node" }, facts.element, auditRow()),
+    element: h("section", { ariaLabel: "This node" }, facts.element, hasRole("admin") ? auditRow() : null),
     show() {
       const { status, members, peers } = known;
       const linked = linkedTo(peers);

@@ -1,6 +1,7 @@
 // The list of members, and the dialog that retires one.
 import { fill, h, table, text } from "./dom.js";
 import { Problem } from "./net.js";
+import { hasRole } from "./token.js";
 
 /** The replicas whose links to this node are up. */
 export const linkedTo = (peers) => new Set(peers.filter((peer) => peer.state === "up").map((peer) => peer.replica));
@@ -14,7 +15,8 @@ export function stateOf({ replica, retired }, self, linked) {
 
 /** @param retire retires a replica; resolves to whether another member has stored that */
 export function makeMembers(retire) {
-  const members = table("Cluster members, as seen by this node", ["Replica", "~Region", "~HTTP", "~Gossip", "~State", "Action"]);
+  const mayRetire = hasRole("admin");
+  const members = table("Cluster members, as seen by this node", ["Replica", "~Region", "~HTTP", "~Gossip", "~State", ...(mayRetire ? ["Action"] : [])]);
   const buttons = new Map();
   let linked = new Set();
   const button = (replica) => {
@@ -35,7 +37,7 @@ export function makeMembers(retire) {
           { text: member.http.join(", "), className: "words" },
           { text: member.gossip.join(", "), className: "words" },
           { text: stateOf(member, self, linked), className: "words" },
-          member.retired || member.replica === self ? "" : { node: button(member.replica) },
+          ...(mayRetire ? [member.retired || member.replica === self ? "" : { node: button(member.replica) }] : []),
         ]),
       );
     },

@@ -1,6 +1,6 @@
 // The token, for the pages of the admin port.
 import { h } from "./dom.js";
-import { token } from "./net.js";
+import { caller, token } from "./net.js";
 
 /** Checks that the page may read a path. Otherwise asks the user for a token, with a hint at which one. */
 export async function ensureAuthorized(node, path, hint) {
@@ -32,8 +32,12 @@ export async function ensureAuthorized(node, path, hint) {
   return false;
 }
 
-/** Adds a link that forgets the token to a masthead, if the page uses one. Returns the masthead. */
+/** Whether the node accepts the requests that need this role. Call it after `ensureAuthorized`. */
+export const hasRole = (role) => !caller || [role, "admin"].includes(caller.role);
+
+/** Adds who is signed in to a masthead, with a link that forgets the token. Returns the masthead. */
 export function withSignOut(bar) {
+  if (caller) bar.lastChild.append(h("span", { className: "caller" }, h("bdi", { text: caller.name }), ` (${caller.role})`));
   if (token.get()) bar.lastChild.append(h("a", { href: location.pathname, text: "Sign out", onclick: () => token.set("") }));
   return bar;
 }

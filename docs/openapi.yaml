@@ -5657,6 +5657,8 @@ components:
           additionalProperties:
             type: string
         lag_ms:
+          description: >-
+            The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
           type: object
           additionalProperties:
             type: integer
@@ -5784,6 +5786,8 @@ components:
           items:
             type: string
         lag_ms:
+          description: >-
+            The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
           type: object
           additionalProperties:
             type: integer
@@ -5847,8 +5851,10 @@ components:
         dialed:
           type: boolean
         lag_deltas:
+          description: This node's deltas that the peer has not acknowledged.
           type: integer
         lag_seconds:
+          description: The replication lag, which is the age of the oldest of these deltas, or 0.
           type: number
         round_trip_us:
           description: −1 if not known.

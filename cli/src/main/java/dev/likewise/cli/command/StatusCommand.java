@@ -426,7 +426,7 @@ public final class StatusCommand extends ClientCommand {
     }
 
     private static String counts(NodeStatus status, List<Peer> peers) {
-        String lag = status.lagMs().entrySet().stream()
+        String ages = status.lagMs().entrySet().stream()
                 .map(region -> region.getKey() + " " + Text.grouped(region.getValue()) + " ms")
                 .collect(Collectors.joining(", "));
         List<String> silent =
@@ -436,7 +436,8 @@ public final class StatusCommand extends ClientCommand {
         String unmet = unidentified == 0
                 ? ""
                 : "; " + Text.count(unidentified, "peer") + " never contacted, whose likes are not included";
-        return "as of " + Text.time(status.asOf()) + (lag.isEmpty() ? "" : " (" + lag + ")") + behind + unmet;
+        return "as of " + Text.time(status.asOf()) + (ages.isEmpty() ? "" : " (staleness: " + ages + ")") + behind
+                + unmet;
     }
 
     private static String link(Peer peer) {

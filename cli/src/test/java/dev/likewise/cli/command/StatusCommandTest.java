@@ -106,7 +106,8 @@ public class StatusCommandTest {
                         "ready",
                         "up          3 min 12 s, since 2026-11-30T20:00:00.000Z",
                         "region      us: 1 of 1 node serving; taps are on one disk",
-                        "counts      as of 2026-11-30T20:03:11.000Z (ap 6,000 ms, eu 40 ms); nothing received from ap; 1 peer never"
+                        "counts      as of 2026-11-30T20:03:11.000Z (staleness: ap 6,000 ms, eu 40 ms); nothing"
+                                + " received from ap; 1 peer never"
                                 + " contacted, whose likes are not included",
                         "members     2 active, 1 unreachable, 1 retired",
                         "link        eu/eu-1/0b up, caught up",

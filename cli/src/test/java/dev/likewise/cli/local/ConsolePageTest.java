@@ -614,7 +614,7 @@ class ConsolePageTest {
             assertThat(textOf(".trends"))
                     .matches(
                             "Write rate .* per second [\\d.]*[1-9]\\d* Write latency .* median [\\d.]+ m?s p99 [\\d.]+ m?s"
-                                    + " Replication lag .* slowest peer [\\d.]*[1-9]\\d* m?s");
+                                    + " Replication lag .* slowest peer [\\d.]+ m?s");
         });
 
         assertThat(browser.all(".trend canvas")).hasSize(3);
@@ -626,18 +626,52 @@ class ConsolePageTest {
     }
 
     @Test
-    void operatorSeesHotPostsAndReplicationLag() {
-        open("#post=hot");
-        browser.click(".card .heart");
-        browser.awaitTrue(COUNTS + " === '1 1 1'");
-        browser.open(URI.create(nodes.get(0).text("admin") + "/#tab=hot"));
-        browser.awaitTrue("/hot\\s+0\\.[1-9]/.test(document.querySelector('.tab:not([hidden])').innerText)");
-        assertThat(browser.all(".tab:not([hidden]) caption")).hasSize(3);
+    void operatorSeesHotPostsAndOnlyTheOutcomesThatOccur() {
+        JsonObject us = nodes.get(0);
+        browser.open(URI.create(us.text("admin") + "/#tab=hot"));
 
-        browser.click("#tab-replication");
-        browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) table:nth-of-type(2) tbody tr').length === 4");
-        assertThat(browser.find(".tab:not([hidden])").getText())
-                .contains("us/us-1 ap/ap-1 0 ", "of 3.2 GB (above that, deltas are trimmed", "0 of 16 shards");
+        Awaitility.await()
+                .ignoreExceptions()
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> {
+                    CommandRun.withNodes("like", "hot", "--user", "ana", "--url", us.text("http"));
+                    assertThat(textOf(".tab:not([hidden])"))
+                            .containsPattern("hot [\\d.]*[1-9]")
+                            .containsPattern("unchanged [\\d.]*[1-9]")
+                            .doesNotContain("rejected", "corrections");
+                });
+    }
+
+    @Test
+    void chartTableAndStatusCommandAgreeOnReplicationLag() {
+        JsonObject us = nodes.get(0);
+        browser.open(URI.create(us.text("admin") + "/"));
+        awaitLag("0 s", "ap/ap-1 up caught up .* eu/eu-1 up caught up .*", "ap/ap-1/\\S+ up, caught up");
+        assertThat(browser.all(".tab:not([hidden]) table")).hasSize(1);
+        assertThat(textOf(".side .facts")).containsPattern("Members 3 active Delta logs .* of 3.2 GB");
+
+        changeLinksOfAp("--partition");
+        try {
+            CommandRun.withNodes("like", "lagging", "--user", "ana", "--url", us.text("http"));
+            awaitLag(
+                    "[1-9][\\d.]* s",
+                    "ap/ap-1 down.* behind by \\d+ deltas?, [\\d.]+ s .* may lack the writes of ap from the last .*",
+                    "ap/ap-1/\\S+ down.*, behind by \\d+ deltas?, ");
+        } finally {
+            changeLinksOfAp("--heal");
+        }
+        awaitLag("0 s", "ap/ap-1 up caught up .*", "ap/ap-1/\\S+ up, caught up");
+    }
+
+    /** Waits until the chart, the rows of the tab and {@code likewise status} match these patterns. */
+    private static void awaitLag(String chart, String rows, String status) {
+        Awaitility.await().ignoreExceptions().untilAsserted(() -> {
+            assertThat(textOf(".trend:last-child b")).matches(chart);
+            assertThat(textOf(".tab:not([hidden])")).matches(".* Traffic " + rows);
+            assertThat(CommandRun.withNodes("status", "--admin", nodes.get(0).text("admin"))
+                            .out())
+                    .containsPattern(status);
+        });
     }
 
     @ParameterizedTest
@@ -648,7 +682,8 @@ class ConsolePageTest {
             for (String tab : List.of("replication", "hot", "members")) {
                 browser.driver().get("about:blank");
                 browser.open(URI.create(nodes.get(0).text("admin") + "/#tab=" + tab));
-                browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) tbody tr').length > 2");
+                browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) tbody tr').length > "
+                        + (tab.equals("hot") ? 0 : 1));
 
                 assertThat(holds("document.documentElement.scrollWidth <= " + width))
                         .as(tab)

@@ -44,7 +44,7 @@ export async function main() {
     {
       overview: { title: "How it works", body: makeOverview() },
       counters: { title: "Counters", body: intro("The count is the sum of one counter entry per region, which holds that region\u2019s increments (P) and decrements (N). A region changes only its own entry and receives the others.", makeCounters()) },
-      network: { title: "Network", body: intro("Lag is the age of the newest complete data from another region. About two seconds is normal. To inject a fault, click a link between two regions.", makeLinksTable(), makeHistoryTable()) },
+      network: { title: "Network", body: intro("A region has all writes of another that are older than the staleness. About two seconds is normal, even without writes. To inject a fault, click a link between two regions.", makeLinksTable(), makeHistoryTable()) },
       explain: { title: "Explain", body: intro("Each region stores one user\u2019s last like or unlike, and the latest timestamp wins. Credits record which regions have counted it.", makeExplain()) },
       load: { title: "Load", body: intro("Let simulated users like and unlike the post in all regions. A tap is one like or unlike.", makeLoad()) },
       comments: { title: "Comments", body: intro("Comments and reactions replicate in the same way as likes.", makeComments()) },

@@ -11,7 +11,14 @@ const OUTCOMES = {
 };
 const TAPS = "likewise_taps_total";
 
-const perSecond = (rate) => (rate === undefined ? "\u2026" : number(Math.round(rate * 10) / 10));
+const perSecond = (rate) => (rate > 0 ? number(Number(rate.toPrecision(rate < 100 ? 2 : 3))) : "\u2013");
+
+/** Shows the rows that have a rate, each given as [name, ...rates]. A table without any is hidden. */
+function showRates({ element, body }, rows) {
+  const active = rows.filter(([, ...rates]) => rates.some((rate) => rate > 0));
+  fill(body, active.map(([name, ...rates]) => [{ text: name, className: "words" }, ...rates.map(perSecond)]));
+  element.hidden = active.length === 0;
+}
 
 export function makeHot() {
   const posts = table("Posts tapped most on this node", ["Post", "Taps per second", "Likes per minute, all regions"]);
@@ -26,17 +33,10 @@ export function makeHot() {
           ? trending.posts.map(({ post, taps_per_second: rate, likes_per_minute: likes }) => [{ text: post, className: "words" }, perSecond(rate), number(likes)])
           : [[{ text: "no recent taps", className: "words" }, "", ""]],
       );
-      fill(
-        taps.body,
-        Object.entries(OUTCOMES).map(([outcome, words]) => [
-          { text: words, className: "words" },
-          perSecond(metrics.rate(TAPS, { outcome, action: "like" })),
-          perSecond(metrics.rate(TAPS, { outcome, action: "unlike" })),
-        ]),
-      );
-      fill(besides.body, [
-        [{ text: "unlikes, and likes after an unlike", className: "words" }, perSecond(metrics.rate("likewise_toggles_total"))],
-        [{ text: "corrections of likes that two nodes had counted", className: "words" }, perSecond(metrics.rate("likewise_corrections_total"))],
+      showRates(taps, Object.entries(OUTCOMES).map(([outcome, words]) => [words, ...["like", "unlike"].map((action) => metrics.rate(TAPS, { outcome, action }))]));
+      showRates(besides, [
+        ["unlikes, and likes after an unlike", metrics.rate("likewise_toggles_total")],
+        ["corrections of likes that two nodes had counted", metrics.rate("likewise_corrections_total")],
       ]);
     },
   };

@@ -1,5 +1,5 @@
 // The page on a node's admin port: first the health of the whole cluster, then the details of this node.
-import { disks, fill, h, duration, masthead, number, plural, table, text } from "./dom.js";
+import { bytes, disks, fill, h, duration, masthead, number, plural, table, text } from "./dom.js";
 import { makeHealth } from "./health.js";
 import { makeHot } from "./hot.js";
 import { Metrics } from "./metrics.js";
@@ -11,7 +11,8 @@ import { ensureAuthorized, hasRole, withSignOut } from "./token.js";
 import { makeTrends } from "./trends.js";
 
 const POLL_MS = 1000;
-const METRICS_MS = 2000;
+/** The details are polled less often than the health, because the metrics are large. */
+const DETAILS_MS = 2000;
 const HOT_POSTS = 20;
 
 const node = clientFor("");
@@ -51,9 +52,10 @@ export async function main() {
     else health.show(known.health);
     [trends.element, facts.element, details].forEach((old) => (old.hidden = Boolean(known.down)));
   });
-  every(() => POLL_MS, async () => {
+  every(() => DETAILS_MS, async () => {
     if (known.down) return;
-    await Promise.all([pollDetails(), pollMetrics(trends)]);
+    await pollDetails();
+    trends.add(metrics, known.peers);
     facts.show();
     replication.show(known.status, known.peers, metrics);
     hot.show(known.trending, metrics);
@@ -73,30 +75,24 @@ async function pollHealth() {
 }
 
 async function pollDetails() {
-  const [status, { peers }, { members }, trending] = await Promise.all([
+  const [status, { peers }, { members }, trending, scrape] = await Promise.all([
     node.get("/v1/admin/status"),
     node.get("/v1/admin/peers"),
     node.get("/v1/admin/members"),
     node.get("/v1/trending?limit=" + HOT_POSTS),
+    node.text("/metrics"),
   ]);
+  metrics.take(scrape);
   Object.assign(known, { status, peers, members, trending });
-}
-
-let measured = 0;
-
-/** Metrics are polled less often, because the response is large. */
-async function pollMetrics(trends) {
-  // The last response arrived shortly after a poll began, so this rounds to the nearest poll.
-  if (Date.now() - measured < METRICS_MS - POLL_MS / 2) return;
-  metrics.take(await node.text("/metrics"));
-  measured = Date.now();
-  trends.add(metrics);
 }
 
 function makeBar(settings) {
   const insecure = settings.insecure === "true" ? h("span", { className: "badge bad", text: "insecure" }) : null;
   return masthead("cluster " + settings.cluster, { ...(hasRole("moderator") && { Moderation: "/moderation" }), Runbooks: "/console/runbooks" }, insecure);
 }
+
+/** Formats counts by name, without the zeros: "2 active, 1 away". */
+const counts = (byName) => Object.entries(byName).filter(([, n]) => n > 0).map(([name, n]) => `${number(n)} ${name}`).join(", ") || "none";
 
 function makeFacts() {
   const facts = table("This node", ["Property", "Value"]);
@@ -112,11 +108,10 @@ function makeFacts() {
         ["Version", status.version],
         ["Uptime", duration(status.uptime_ms)],
         ["Write durability", `${disks(status.durability)} (acks ${status.acks})`],
-        ["Has all writes up to", status.as_of.replace("T", " ").replace("Z", " UTC")],
-        ["Local deltas not yet replicated", number(status.unsent_deltas)],
-        ["Shards", `${number(status.shards)}${status.pending_shards ? `, ${status.pending_shards} pending` : ""}`],
-        ["Tombstones", `${number(status.tombstones.live)} kept, ${number(status.tombstones.purged)} purged`],
-        ["Members", `${number(status.members.active - away)} active, ${away ? `${number(away)} away, ` : ""}${number(status.members.retired)} retired`],
+        ["Has all writes up to", status.as_of.slice(0, 19).replace("T", " ") + " UTC"],
+        ["Members", counts({ active: status.members.active - away, away, retired: status.members.retired })],
+        ["Delta logs", `${bytes(metrics.sum("likewise_log_bytes") ?? 0)} of ${bytes(metrics.sum("likewise_log_limit_bytes") ?? 0)}`],
+        ["Tombstones", counts({ kept: status.tombstones.live, purged: status.tombstones.purged })],
       ]);
     },
   };

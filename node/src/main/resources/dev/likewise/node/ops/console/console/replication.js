@@ -1,68 +1,52 @@
-// The progress of replication between a node and its peers.
-import { bytes, fill, h, duration, number, plural, table } from "./dom.js";
+// The progress of replication between a node and its peers, in the same words as `likewise status`.
+import { bytes, duration, fill, h, plural, table, text } from "./dom.js";
 
-const LAG_METRIC = "likewise_replication_lag_";
+/** A peer that has never responded is known only by its address, so its lag is unknown. */
+const isIdentified = (peer) => peer.region !== "";
+
+/** The replication lag in seconds: the age of this node's oldest write that a peer lacks. Undefined without peers. */
+export const largestLag = (peers) => (peers.some(isIdentified) ? Math.max(...peers.filter(isIdentified).map((peer) => peer.lag_seconds)) : undefined);
 
 export function makeReplication() {
-  const links = table("Links of this node", ["Peer", "~State", "Lag, deltas", "Lag", "Round trip", "In", "Out", "~Reason"]);
-  const backlog = table("Deltas not yet replicated", ["Origin", "~Missing on", "Deltas", "Oldest"]);
-  const regions = table("Data freshness by region", ["Region", "Writes included up to", "~Recent data"]);
-  const kept = table("Logs and snapshots", ["Item", "~Now"]);
+  const links = table("~Links of this node", ["Peer", "~Link", "~Replication lag", "Round trip", "Traffic"]);
+  const stale = h("p", { className: "note bad" });
+  const notes = h("p", { className: "note muted" });
   return {
-    element: h("div", { className: "scroll" }, links.element, backlog.element, regions.element, kept.element),
+    element: h("div", { className: "scroll" }, links.element, stale, notes),
     show(status, peers, metrics) {
-      fill(links.body, first(peers, (peer) => peer.state !== "up").map(linkRow));
-      fill(backlog.body, backlogRows(metrics));
-      fill(
-        regions.body,
-        first(Object.entries(status.lag_ms), ([region]) => status.behind.includes(region)).map(([region, ms]) => [
-          region,
-          duration(ms) + " ago",
-          { text: status.behind.includes(region) ? "none from some nodes for over 5 s" : "yes", className: status.behind.includes(region) ? "words bad" : "words" },
-        ]),
-      );
-      fill(kept.body, keptRows(status, metrics).map(([what, now]) => [what, { text: now, className: "words" }]));
+      fill(links.body, [...peers].sort((a, b) => (a.state === "up") - (b.state === "up")).map(linkRow));
+      links.element.hidden = peers.length === 0;
+      text(stale, status.behind.map((region) => `Counts on this node may lack the writes of ${region} from the last ${duration(status.lag_ms[region])}.`).join(" "));
+      text(notes, notesOf(status, peers, metrics).join(" "));
     },
   };
 }
 
-/** Links with a problem come first. */
-const first = (all, isBad) => [...all].sort((a, b) => isBad(b) - isBad(a));
-
 function linkRow(peer) {
+  const state = peer.reason.startsWith(peer.state) ? peer.reason : [peer.state, peer.reason].filter(Boolean).join(": ");
   return [
     { text: peer.replica.split("/", 2).join("/"), title: peer.replica, className: "words" },
-    { text: peer.state, className: peer.state === "up" ? "words" : "words bad" },
-    number(peer.lag_deltas),
-    duration(peer.lag_seconds * 1000),
-    peer.round_trip_us < 0 ? "–" : duration(peer.round_trip_us / 1000),
-    bytes(peer.bytes_in),
-    bytes(peer.bytes_out),
-    { text: peer.reason, className: "words" },
+    { text: state, className: peer.state === "up" ? "words" : "words bad" },
+    { text: lagOf(peer), className: "words lag" },
+    peer.round_trip_us < 0 ? "\u2013" : peer.round_trip_us < 1000 ? "<\u00a01\u00a0ms" : duration(peer.round_trip_us / 1000),
+    `${bytes(peer.bytes_in)} in, ${bytes(peer.bytes_out)}\u00a0out`,
   ];
 }
 
-function backlogRows(metrics) {
-  return first(metrics.all(LAG_METRIC + "deltas"), ({ value }) => value > 0).map(({ labels: { origin, peer }, value }) => [
-    origin,
-    { text: peer, className: "words" },
-    number(value),
-    value ? duration((metrics.sum(LAG_METRIC + "seconds", { origin, peer }) ?? 0) * 1000) : "\u2013",
-  ]);
+function lagOf(peer) {
+  if (!isIdentified(peer)) return "never contacted";
+  if (peer.lag_deltas === 0) return peer.state === "up" ? "caught up" : "nothing to send";
+  return `behind by ${plural(peer.lag_deltas, "delta")}, ${duration(peer.lag_seconds * 1000)}`;
 }
 
-function keptRows(status, metrics) {
-  const log = metrics.sum("likewise_log_bytes");
-  const limit = metrics.sum("likewise_log_limit_bytes");
-  const snapshots = (role) => {
-    const count = (outcome) => metrics.sum("likewise_snapshots_total", { role, outcome }) ?? 0;
-    return `${number(count("done"))} done, ${number(count("abandoned"))} abandoned, since startup`;
-  };
+/** Returns a sentence for each unusual state, so a healthy cluster has none. */
+function notesOf(status, peers, metrics) {
+  const incoming = metrics.sum("likewise_replication_lag_deltas", { peer: `${status.region}/${status.node}` });
+  const abandoned = metrics.sum("likewise_snapshots_total", { outcome: "abandoned" });
   return [
-    ["Delta logs", log === undefined ? "\u2026" : `${bytes(log)} of ${bytes(limit)} (above that, deltas are trimmed even if a peer needs them)`],
-    ["Local deltas not yet replicated", number(status.unsent_deltas)],
-    ["Shards waiting for a snapshot", `${number(status.pending_shards)} of ${plural(status.shards, "shard")}`],
-    ["Snapshots received from peers", snapshots("sink")],
-    ["Snapshots sent to peers", snapshots("source")],
-  ];
+    peers.length === 0 && "This node has no peers.",
+    status.pending_shards > 0 && `Work is pending in ${plural(status.pending_shards, "shard")} of ${status.shards}.`,
+    abandoned > 0 && `${plural(abandoned, "snapshot")} abandoned since startup.`,
+    incoming > 0 && `This node is waiting for ${plural(incoming, "delta")} from other nodes.`,
+  ].filter(Boolean);
 }

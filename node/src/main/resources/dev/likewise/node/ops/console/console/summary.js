@@ -1,10 +1,10 @@
 // The headline, which names the state of the cluster, and the sentence that explains it. The headline contains no count
-// or time and ignores ordinary replication lag, so that it changes only when something has happened.
+// or time and ignores ordinary staleness, so that it changes only when something has happened.
 import { attribute, clock, h, duration, list, number, plural, text } from "./dom.js";
 import { convergence, largestLag, links, partitionedNodes, partitionedRegions } from "./links.js";
 import { allNodes, hasSiblings, model, places } from "./state.js";
 
-/** The lag at which the bundled Prometheus rules alert. About two seconds is normal, even without writes. */
+/** The staleness at which the bundled Prometheus rules alert. About two seconds is normal, even without writes. */
 const LAG_MS_MAX = 10_000;
 
 const headline = h("h2", { className: "sentence" });
@@ -56,7 +56,7 @@ function summarizePartition(now) {
 
 function summarizeConnected(now) {
   if (model.healed?.converged === false) return ["warning", "Regions are converging", "The partition has healed, and each side is sending the likes that the other one missed."];
-  // The lag that a partition caused is still reported for a moment after the counts have converged.
+  // The staleness that a partition caused is still reported for a moment after the counts have converged.
   const isRecovering = model.healed && now.at - model.healed.at < LAG_MS_MAX;
   const lag = largestLag(now);
   if (lag > LAG_MS_MAX && !isRecovering) return ["warning", "Replication is delayed", `Some regions are up to ${duration(lag)} behind. They keep accepting likes, and will catch up.`];

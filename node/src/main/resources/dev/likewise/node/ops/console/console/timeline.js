@@ -26,7 +26,7 @@ export function makeTimeline() {
 }
 
 export function makeHistoryTable() {
-  rows = table("The last two minutes", ["Time", ...model.regions, "Largest lag", "~Partitioned links"]);
+  rows = table("The last two minutes", ["Time", ...model.regions, "Staleness", "~Partitioned links"]);
   return rows.element;
 }
 

@@ -40,7 +40,7 @@ function makePostField() {
 }
 
 export function makeLinksTable() {
-  linksTable = table("Links between regions", ["Link", "Lag", "Sent/s", "Received/s", "~State"]);
+  linksTable = table("Links between regions", ["Link", "Staleness", "Sent/s", "Received/s", "~State"]);
   return linksTable.element;
 }
 

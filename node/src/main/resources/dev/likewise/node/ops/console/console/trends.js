@@ -1,6 +1,7 @@
 // Small charts of a node's write rate, write latency and replication lag, since the page was opened.
 import { makeChart } from "./chart.js";
 import { h, number } from "./dom.js";
+import { largestLag } from "./replication.js";
 
 const KEPT_SECONDS = 300;
 /** Each point averages over this time, which smooths the charts of a node with few writes. */
@@ -31,11 +32,12 @@ const TRENDS = [
   },
   {
     title: "Replication lag",
-    about: "About 2 s is normal, even when idle",
+    about: "Oldest local write that a peer lacks",
     series: [{ label: "slowest peer", color: "chart" }],
-    least: 5,
+    least: 1,
     format: seconds,
-    read: (metrics) => [Math.max(0, ...["likewise_view_staleness_seconds", "likewise_replication_lag_seconds"].flatMap((name) => metrics.all(name)).map(({ value }) => value))],
+    // Rounded down like the durations in the table of links, so that both show the same number.
+    read: (_, peers) => [largestLag(peers)].map((lag) => (lag >= 10 ? Math.floor(lag) : lag)),
   },
 ];
 
@@ -47,11 +49,11 @@ export function makeTrends() {
   });
   return {
     element: h("div", { className: "trends" }, ...trends.map(({ element }) => element)),
-    /** Adds a point for the latest scrape. */
-    add(metrics) {
+    /** Adds a point for the latest scrape and state of the links. */
+    add(metrics, peers) {
       const now = Date.now() / 1000;
       for (const { chart, read, data } of trends) {
-        [now, ...read(metrics)].forEach((value, i) => data[i].push(value ?? null));
+        [now, ...read(metrics, peers)].forEach((value, i) => data[i].push(value ?? null));
         while (data[0][0] < now - KEPT_SECONDS) data.forEach((column) => column.shift());
         chart.show(data);
       }

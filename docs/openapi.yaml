@@ -4,25 +4,9 @@ info:
   version: "1"
   summary: An active-active, multi-region like counter that stays exact across network partitions.
   description: |
-    Like posts, read counts and follow changes in any region. Every node and gateway accepts writes, and all regions
-    converge to the exact count. A *tap* is one like or unlike by a user.
-
-    **Ports.** Applications use the public port (8080 by default). The operations under *Admin* are served on the admin
-    port (7080).
-
-    **Authentication.** With the setting `auth jwt` or `auth visitor`, send a bearer token; public reads need none. With
-    `auth none`, as in `likewise dev`, name the user in `X-User-Id`. Scopes are then not checked, and a request with a
-    foreign `Host` or `Origin` receives a 403. With `admin-credentials-file`, the admin port requires a token
-    with one of the operation's roles. With `private-reads`, every operation on the public port requires a token, unless it is marked
-    `x-exempt-from-private-reads`.
-
-    **Errors** are problem details (RFC 9457). The `default` response of an operation covers the statuses that any
-    request can receive: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
-
-    Every response names its origin in `Likewise-Region` and `Likewise-Node`. If a gateway sends a tap or a comment
-    write to another region, they name the node that executed it. `X-Request-Id` identifies the request in the logs;
-    callers may choose it. Every path supports OPTIONS, and every GET
-    supports HEAD. `docs/reference/http-conventions.md` explains ids, retries, sessions and pagination.
+    Send a bearer token or, under `likewise dev`, name the user in `X-User-Id`. A *tap* is one like or unlike. The
+    *Admin* operations are on the admin port (7080). For authentication, retries, pagination and errors, see
+    `docs/reference/http-conventions.md`.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -6159,6 +6143,9 @@ components:
         fail:
           type: boolean
     Problem:
+      description: >-
+        The `default` response of an operation covers the statuses that any request can receive: 400, 401, 404, 405, 406,
+        408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
       type: object
       required: [type, title, status, detail]
       properties:

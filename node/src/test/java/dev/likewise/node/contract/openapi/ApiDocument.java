@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class ApiDocument {
     private static final Set<String> METHODS =
             Set.of("get", "put", "post", "delete", "options", "head", "patch", "trace");
-    /** Matches the sentence in the description that lists the statuses that {@code default} covers. */
+    /** Matches the sentence in the schema of problems that lists the statuses that {@code default} covers. */
     private static final Pattern ANYWHERE = Pattern.compile("request\\s+can\\s+receive:([0-9,\\s]+)\\.");
 
     /** Thousands of altered documents are searched for the same pointers. */
@@ -98,7 +98,8 @@ public final class ApiDocument {
 
     /** Returns the statuses that {@code default} covers. */
     Set<Integer> defaultStatuses() {
-        Matcher found = ANYWHERE.matcher(root.at("/info/description").asText());
+        Matcher found = ANYWHERE.matcher(
+                root.at("/components/schemas/Problem/description").asText());
         return !found.find()
                 ? Set.of()
                 : Stream.of(found.group(1).split(","))

@@ -16,7 +16,7 @@ const LIKEWISE = here("../../likewise");
 
 /** Each scene saves the image of its name, and possibly more. `us` and `ap` are nodes: { http, admin }. */
 const SCENES = {
-  example: ({ us }) => shoot("example", us.http + "/example", { ready: "two-comment-list article", height: 600 }),
+  example: ({ us }) => shoot("example", us.http + "/example", { ready: "[part=liked-by]", height: 600 }),
   comments: ({ us }) => shoot("comments", us.http + "/example", { ready: "two-comment-list article", only: ".sides" }),
 
   async moderation({ us }) {

@@ -40,7 +40,7 @@ svg { width: 1.15em; height: 1.15em; vertical-align: -.2em; fill: none; stroke: 
 [aria-pressed=true] svg { fill: currentColor }
 [part=count] { font-variant-numeric: tabular-nums }
 [part=count]:empty, [part=liked-by]:empty { display: none }
-[part=liked-by] { flex: 1 9em; min-width: 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap }
+[part=liked-by] { flex: 1 9em; overflow-wrap: anywhere }
 [part=note], [part=sign-in] { font-size: .85em }
 [part=sign-in] { color: inherit; text-decoration: underline }
 [part=note]:empty { position: absolute }
@@ -133,7 +133,8 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       const likers = element.hasAttribute('likers');
       // A hidden count shows likers without the attribute, on pages that do not expect to see ids.
       const nameOf = (user) => knownName(user) ?? (likers && !current.likers.some((other) => knownName(other.user)) ? user : null);
-      const textOf = (what, state) => (options[what] ?? words[what])(state, nameOf);
+      const shortNameOf = (user) => nameOf(user)?.replace(/^(.{29}).{2,}/u, '$1…');
+      const textOf = (what, state) => (options[what] ?? words[what])(state, shortNameOf);
       const show = (state) => {
         current = state;
         const ownLabel = element.getAttribute('label');

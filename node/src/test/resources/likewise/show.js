@@ -191,7 +191,25 @@ export const tests = {
     const name = 'Alice '.repeat(100).trim();
     pending[0]({ u8: { name } });
     await all.clock.advance(1);
-    equal([part(all, 'liked-by'), pending.length, all.host.offsetHeight], [`Liked by ${name} and 1 other`, 1, height]);
+    equal([part(all, 'liked-by'), pending.length, all.host.offsetHeight], [`Liked by ${name.slice(0, 29)}… and 1 other`, 1, height]);
+  },
+
+  async likedByIsCompleteInNarrowLayouts() {
+    const all = await button({ p: 4202 }, { profiles: () => ({ u8: { name: 'Alexandra Papadopoulos' } }) });
+    const p = { count: 4202, liked: true, sample: [{ user: 'u8' }] };
+    all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p } }));
+    all.host.setAttribute('likers', '');
+    await all.clock.advance(100_000);
+    await eventually(all.clock, () => part(all, 'liked-by').includes('Papadopoulos'));
+    const column = document.body.appendChild(document.createElement('div'));
+    column.append(all.host);
+    await eventually(all.clock, () => part(all, 'liked-by').includes('Papadopoulos'));
+    for (const width of [80, 160, 240, 320]) {
+      column.style.width = `${width}px`;
+      const text = document.createRange();
+      text.selectNodeContents(all.host.shadowRoot.querySelector('[part=liked-by]'));
+      ok(text.getBoundingClientRect().right <= column.getBoundingClientRect().right, `cut off at ${width} pixels`);
+    }
   },
 
   async likersOfAPageTakeOneRequestForFiftyPosts() {

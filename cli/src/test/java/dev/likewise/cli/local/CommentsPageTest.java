@@ -429,7 +429,9 @@ class CommentsPageTest {
 
     @Test
     void theExampleShowsACommentAndAReactionInTheOtherRegion() {
+        given("for (const user of ['cy', 'dev-user-7']) await call(user, 'POST', '/v1/posts/dev-cats/likes');");
         open(URI.create(us() + "/example"));
+        awaitValue("texts('[part=liked-by]', '[post=dev-cats]')", "Liked by Theo Meyer and 1 other");
         awaitValue("all('article', 'two-comment-list').length", 3L);
         click("all('textarea', 'one-comment-list')[0]");
         send("Good morning");

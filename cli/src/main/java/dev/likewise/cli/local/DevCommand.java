@@ -92,7 +92,8 @@ public final class DevCommand extends BaseCommand {
             names = "--cells",
             paramLabel = "N",
             description = "Shard the users across N cells, 1 to " + CELLS_MAX + ". Each cell has nodes in all regions."
-                    + " Each region gets a gateway on the first ports, and the nodes follow.")
+                    + " Each region gets a gateway on the first ports, and the nodes follow. The console shows"
+                    + " the count of each cell, and has no faults or scenarios.")
     Integer cells;
 
     @Option(

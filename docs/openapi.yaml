@@ -4,25 +4,9 @@ info:
   version: "1"
   summary: An active-active, multi-region like counter that stays exact across network partitions.
   description: |
-    Like posts, read counts and follow changes in any region. Every node and gateway accepts writes, and all regions
-    converge to the exact count. A *tap* is one like or unlike by a user.
-
-    **Ports.** Applications use the public port (8080 by default). The operations under *Admin* are served on the admin
-    port (7080).
-
-    **Authentication.** With the setting `auth jwt` or `auth visitor`, send a bearer token; public reads need none. With
-    `auth none`, as in `likewise dev`, name the user in `X-User-Id`. Scopes are then not checked, and a request with a
-    foreign `Host` or `Origin` receives a 403. With `admin-credentials-file`, the admin port requires a token
-    with one of the operation's roles. With `private-reads`, every operation on the public port requires a token, unless it is marked
-    `x-exempt-from-private-reads`.
-
-    **Errors** are problem details (RFC 9457). The `default` response of an operation covers the statuses that any
-    request can receive: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
-
-    Every response names its origin in `Likewise-Region` and `Likewise-Node`. If a gateway sends a tap or a comment
-    write to another region, they name the node that executed it. `X-Request-Id` identifies the request in the logs;
-    callers may choose it. Every path supports OPTIONS, and every GET
-    supports HEAD. `docs/reference/http-conventions.md` explains ids, retries, sessions and pagination.
+    Send a bearer token or, under `likewise dev`, name the user in `X-User-Id`. A *tap* is one like or unlike. The
+    *Admin* operations are on the admin port (7080). For authentication, retries, pagination and errors, see
+    `docs/reference/http-conventions.md`.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -4019,7 +4003,8 @@ components:
       description: >-
         A token from `likewise credential`. Each operation lists its roles, and the role `admin` may call all. A JWT with
         the scope `moderate` has the role `moderator`, and one with `events:read` or `events:everything` the role `feed`.
-        A token with another role receives 403.
+        A token with another role receives 403. The response to an accepted token has the header `Likewise-Caller`, with
+        its name and role in the form of a query string: `name=alice&role=operator`.
   parameters:
     feedContent:
       name: of
@@ -5656,6 +5641,8 @@ components:
           additionalProperties:
             type: string
         lag_ms:
+          description: >-
+            The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
           type: object
           additionalProperties:
             type: integer
@@ -5783,6 +5770,8 @@ components:
           items:
             type: string
         lag_ms:
+          description: >-
+            The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
           type: object
           additionalProperties:
             type: integer
@@ -5846,8 +5835,10 @@ components:
         dialed:
           type: boolean
         lag_deltas:
+          description: This node's deltas that the peer has not acknowledged.
           type: integer
         lag_seconds:
+          description: The replication lag, which is the age of the oldest of these deltas, or 0.
           type: number
         round_trip_us:
           description: −1 if not known.
@@ -6152,6 +6143,9 @@ components:
         fail:
           type: boolean
     Problem:
+      description: >-
+        The `default` response of an operation covers the statuses that any request can receive: 400, 401, 404, 405, 406,
+        408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
       type: object
       required: [type, title, status, detail]
       properties:

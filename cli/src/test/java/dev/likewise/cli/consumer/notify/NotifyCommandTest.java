@@ -127,7 +127,7 @@ class NotifyCommandTest {
             try (JavaProcess notify = start(dir, options + " --metrics " + metrics)) {
                 awaitThat(notify, () -> receiver.taken.toString().contains("bob"));
                 Set<String> shown = metricsIn(send("http://" + metrics, "GET", "/metrics", ""));
-                assertThat(metricsIn(Files.readString(Path.of("../docs/how-to/integrate/webhooks.md"))))
+                assertThat(metricsIn(Files.readString(Path.of("../docs/reference/metrics.md"))))
                         .isEqualTo(shown);
                 assertThat(metricsIn(Files.readString(Path.of("../docker/prometheus/rules/notify.yml"))))
                         .isNotEmpty()

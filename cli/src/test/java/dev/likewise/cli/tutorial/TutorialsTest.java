@@ -67,16 +67,27 @@ class TutorialsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, Quick start",
-        "docs/how-to/integrate/relations.md, Add follows",
-        "docs/how-to/integrate/authentication.md, Sign tokens with a shared secret",
+        "docs/how-to/integrate/relations.md, Add follows; Show relations in a feed",
+        "docs/how-to/integrate/authentication.md, Sign tokens with a shared secret; Authorize a back end",
+        "docs/how-to/integrate/blocks.md, Block a user; End a block",
+        "docs/how-to/integrate/comments.md, Post a comment; List comments; Like and edit comments; Add reactions;"
+                + " Render a feed",
+        "docs/how-to/integrate/liked-by.md, Get a sample of likers; Supply the follows; List all likers",
+        "docs/how-to/integrate/moderation.md, Open the moderation page; Review the queue; Stop a spammer;"
+                + " Give authors control",
+        "docs/how-to/integrate/viewers.md, Count viewers; List trending posts",
         "docs/how-to/integrate/other-languages.md, Call the API over plain HTTP"
     })
-    void sectionWorksAsDocumented(String page, String heading) throws Throwable {
-        String section = Stream.of(Files.readString(ROOT.resolve(page)).split("(?m)^## "))
-                .filter(text -> text.startsWith(heading + "\n"))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(page + " has no section " + heading));
-        follow(section);
+    void sectionsWorkAsDocumented(String page, String headings) throws Throwable {
+        String[] sections = Files.readString(ROOT.resolve(page)).split("(?m)^## ");
+        StringBuilder markdown = new StringBuilder();
+        for (String heading : headings.split("; ")) {
+            markdown.append(Stream.of(sections)
+                    .filter(text -> text.startsWith(heading + "\n"))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError(page + " has no section " + heading)));
+        }
+        follow(markdown.toString());
     }
 
     private void follow(String markdown) throws Throwable {

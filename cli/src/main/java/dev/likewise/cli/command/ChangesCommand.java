@@ -86,7 +86,7 @@ public final class ChangesCommand extends ClientCommand {
             throw Failure.usage("--url: " + nodes.size() + " of them (expected: one)");
         }
         NodeClient node = nodes.get(0);
-        ChangeFeed feed = node.feed(content(of));
+        ChangeFeed feed = node.changeFeed(content(of));
         String from = after;
         FeedPage page = feed.changes(from);
         while (true) {

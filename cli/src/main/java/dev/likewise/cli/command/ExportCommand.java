@@ -189,7 +189,7 @@ public final class ExportCommand extends ClientCommand {
         return new Source(
                 () -> String.join(" and ", used),
                 List.of(after -> nearest.call(node -> {
-                    FeedPage page = page(node.feed(content()), after);
+                    FeedPage page = page(node.changeFeed(content()), after);
                     used.add(node.url().toString());
                     return page;
                 })),
@@ -208,7 +208,7 @@ public final class ExportCommand extends ClientCommand {
         for (CellNodes.Part part : cells.parts()) {
             names.add(nameAndWarnIfBehind(part, output));
             // No change feed continues from a dump, so it need not wait for the disk, which may be full.
-            parts.add(after -> page(part.feed(content(), of == null), after));
+            parts.add(after -> page(part.changeFeed(content(), of == null), after));
         }
         return new Source(() -> String.join(", ", names), parts, cells::requireSameRanges);
     }

@@ -268,7 +268,7 @@ public final class ImportCommand extends ClientCommand {
 
     /** A dump does not name its cluster, and a rehearsal must not reach production by mistake. */
     private Instant readKafkaDump(Path file, MergedRegisters registers, CellNodes target) throws IOException {
-        if (!merge && !check && hasLikes(target.parts().get(0).feed(ChangeFeed.Content.LIKES, false))) {
+        if (!merge && !check && hasLikes(target.parts().get(0).changeFeed(ChangeFeed.Content.LIKES, false))) {
             throw Failure.rejected("this cluster already has likes: correct --admin, or use --merge to add the dump's"
                     + " likes and erasures permanently, as after an interrupted rebuild");
         }
@@ -276,7 +276,7 @@ public final class ImportCommand extends ClientCommand {
     }
 
     private void requireOwnOrEmpty(CellNodes.Part target, String cursor) {
-        ChangeFeed feed = target.feed(ChangeFeed.Content.LIKES, false);
+        ChangeFeed feed = target.changeFeed(ChangeFeed.Content.LIKES, false);
         Optional<String> foreign = merge || check ? Optional.empty() : whyForeign(feed, cursor);
         if (foreign.isPresent() && hasLikes(feed)) {
             throw Failure.rejected("this cluster has likes, and the archive is of another one (" + foreign.get()

@@ -254,7 +254,7 @@ public final class Follower {
     private record ParsedPage(FeedPage page, List<FeedLine> lines) {}
 
     private static ParsedPage read(NodeClient node, Function<ChangeFeed, FeedPage> call) {
-        FeedPage page = call.apply(node.feed(Content.EVERYTHING));
+        FeedPage page = call.apply(node.changeFeed(Content.EVERYTHING));
         try {
             return new ParsedPage(page, FeedLine.of(page));
         } catch (IllegalArgumentException e) {

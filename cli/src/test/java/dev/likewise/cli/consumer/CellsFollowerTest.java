@@ -114,7 +114,7 @@ class CellsFollowerTest {
         try (NodeClient client = Connector.local(Waits.TIMEOUT, line -> {})
                 .node("http://127.0.0.1:" + gateway.httpAddress().getPort())
                 .build()) {
-            assertThat(client.feed(ChangeFeed.Content.LIKES)
+            assertThat(client.changeFeed(ChangeFeed.Content.LIKES)
                             .changes("end")
                             .cursor()
                             .length())

@@ -258,7 +258,7 @@ class FollowerTest {
                         MaterializedView.open(dir.resolve("view"), (moved, batch) -> {}, Clock.systemUTC())) {
             String cursor = view.cursor().orElseThrow();
             await().untilAsserted(() -> assertThatThrownBy(
-                            () -> client.feed(ChangeFeed.Content.LIKES).changes(cursor))
+                            () -> client.changeFeed(ChangeFeed.Content.LIKES).changes(cursor))
                     .hasMessageContaining("410"));
         }
     }
@@ -334,16 +334,16 @@ class FollowerTest {
                     .isInstanceOf(Rejected.class)
                     .hasMessageContaining("--token-file");
             NodeClient reader = withScope(client.url(), secret, "events:read");
-            assertThat(reader.feed(ChangeFeed.Content.LIKES)
+            assertThat(reader.changeFeed(ChangeFeed.Content.LIKES)
                             .export(Optional.empty())
                             .more())
                     .isFalse();
-            assertThatThrownBy(() -> reader.feed(ChangeFeed.Content.EVERYTHING).export(Optional.empty()))
+            assertThatThrownBy(() -> reader.changeFeed(ChangeFeed.Content.EVERYTHING).export(Optional.empty()))
                     .hasMessageContaining("events:everything");
-            assertThatThrownBy(() -> reader.feed(ChangeFeed.Content.EVERYTHING).changes("0"))
+            assertThatThrownBy(() -> reader.changeFeed(ChangeFeed.Content.EVERYTHING).changes("0"))
                     .hasMessageContaining("events:everything");
             assertThat(withScope(client.url(), secret, "events:everything")
-                            .feed(ChangeFeed.Content.EVERYTHING)
+                            .changeFeed(ChangeFeed.Content.EVERYTHING)
                             .changes("0")
                             .changes())
                     .isEmpty();

@@ -232,7 +232,7 @@ public final class AdminClient implements AutoCloseable {
     /** Returns the next part of a backup's file, which is empty at its end. */
     public byte[] readBackup(Backup backup, String file, long offset) {
         Request request =
-                get("backups/{}/content", backup.id()).query("file", file).query("offset", Long.toString(offset));
+                get("backups/{id}/content", backup.id()).query("file", file).query("offset", Long.toString(offset));
         return port.join(port.sendForResponse(request, HttpResponse::body));
     }
 
@@ -246,7 +246,7 @@ public final class AdminClient implements AutoCloseable {
                 Map.of("cluster_id", backup.clusterId(), "at", backup.at().toString()));
         failure.ifPresent(reason -> body.put("failure", reason));
         port.call(
-                Request.write("PUT", PREFIX + "backups/{}/outcome", backup.id()).json(body));
+                Request.write("PUT", PREFIX + "backups/{id}/outcome", backup.id()).json(body));
     }
 
     /**
@@ -265,7 +265,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Returns the state of one of the node's last 64 audits. */
     public NodeResponse<Audit> audit(String id) {
-        return port.call(get("audits/{}", id), Audit.class);
+        return port.call(get("audits/{id}", id), Audit.class);
     }
 
     /** Lists the comments of this node's cell that await moderation, in pages of up to 50. */
@@ -278,7 +278,7 @@ public final class AdminClient implements AutoCloseable {
     public NodeResponse<Comment> moderate(String id, String version, Comment.Status status) {
         Map<String, String> verdict =
                 Map.of("version", version, "status", status.name().toLowerCase(Locale.ROOT));
-        return port.call(Request.write("PUT", PREFIX + "comments/{}/status", id).json(verdict), Comment.class);
+        return port.call(Request.write("PUT", PREFIX + "comments/{id}/status", id).json(verdict), Comment.class);
     }
 
     /**
@@ -302,7 +302,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Replaces the admin URLs of the node's own cell in the map. */
     public NodeResponse<Cells> changeUrls(String cell, List<String> urls) {
-        return port.call(Request.write("PUT", PREFIX + "cells/{}/urls", cell).json(Map.of("urls", urls)), Cells.class);
+        return port.call(Request.write("PUT", PREFIX + "cells/{cell}/urls", cell).json(Map.of("urls", urls)), Cells.class);
     }
 
     /**
@@ -319,12 +319,12 @@ public final class AdminClient implements AutoCloseable {
 
     /** Injects a fault into the links to a region, a node or a replica. Requires the setting {@code chaos}. */
     public void setLinkFault(String peer, LinkFault fault) {
-        port.call(Request.write("PUT", PREFIX + "links/{}", peer).json(fault));
+        port.call(Request.write("PUT", PREFIX + "links/{peer}", peer).json(fault));
     }
 
     /** Removes the fault that {@link #setLinkFault} has injected. */
     public void healLink(String peer) {
-        port.call(Request.write("DELETE", PREFIX + "links/{}", peer));
+        port.call(Request.write("DELETE", PREFIX + "links/{peer}", peer));
     }
 
     /** Releases the connections. Wait for pending calls first, and make none afterward. */

@@ -31,7 +31,7 @@ public record CellNodes(List<Part> parts) {
          *
          * @param unsynced whether pages may include writes that are not durable, which a failed disk requires
          */
-        public ChangeFeed feed(ChangeFeed.Content content, boolean unsynced) {
+        public ChangeFeed changeFeed(ChangeFeed.Content content, boolean unsynced) {
             ChangeFeed feed = new ChangeFeed(node.port, content).with("unsynced", Boolean.toString(unsynced));
             return cell.isEmpty() ? feed : feed.with("cell", cell);
         }

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /** The comments of one post, as one user. A text is 1 to 10,000 bytes of UTF-8. */
 public final class CommentClient {
-    private static final String ALL = "/v1/posts/{}/comments";
-    private static final String ONE = ALL + "/{}";
+    private static final String ALL = "/v1/posts/{post}/comments";
+    private static final String ONE = ALL + "/{id}";
 
     private final Transport transport;
     private final String user;

@@ -101,11 +101,11 @@ public final class Likewise implements AutoCloseable {
      */
     public void setAuthor(String post, String author, boolean hideCount) {
         Map<String, Object> settings = Map.of("author", author, "hide_count", hideCount);
-        await(transport.send(Request.write("PUT", "/v1/posts/{}/settings", post).json(settings)));
+        await(transport.send(Request.write("PUT", "/v1/posts/{post}/settings", post).json(settings)));
     }
 
     /** Returns a reader of the cluster's changes. It is cheap, and sends no request yet. */
-    public ChangeFeed feed(ChangeFeed.Content content) {
+    public ChangeFeed changeFeed(ChangeFeed.Content content) {
         return new ChangeFeed(transport, content);
     }
 
@@ -154,8 +154,8 @@ public final class Likewise implements AutoCloseable {
         boolean discovery = true;
         Duration timeout = Duration.ofSeconds(30);
         Duration attemptTimeout = Duration.ofSeconds(3);
-        int requestsMax = 256;
-        int sessionsMax = 100_000;
+        int maxRequests = 256;
+        int maxSessions = 100_000;
 
         private Builder() {}
 
@@ -208,8 +208,8 @@ public final class Likewise implements AutoCloseable {
         }
 
         /** Limits the requests in flight, each of which needs a connection. Further calls wait. The default is 256. */
-        public Builder requestsMax(int requests) {
-            requestsMax = checkPositive("requestsMax", requests);
+        public Builder maxRequests(int requests) {
+            maxRequests = checkPositive("maxRequests", requests);
             return this;
         }
 
@@ -217,8 +217,8 @@ public final class Likewise implements AutoCloseable {
          * Limits the number of users whose sessions the client remembers, in up to 700 bytes each. It forgets the least
          * recently active. The default is 100,000.
          */
-        public Builder sessionsMax(int users) {
-            sessionsMax = checkPositive("sessionsMax", users);
+        public Builder maxSessions(int users) {
+            maxSessions = checkPositive("maxSessions", users);
             return this;
         }
 

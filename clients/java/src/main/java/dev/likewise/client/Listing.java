@@ -41,7 +41,7 @@ public final class Listing<T> {
 
     static Listing<Entry> likers(Sender sender, String user, String post, Optional<String> reaction) {
         Supplier<Request> request = () -> {
-            Request page = Request.read("GET", "/v1/posts/{}/likers", post).as(user);
+            Request page = Request.read("GET", "/v1/posts/{post}/likers", post).as(user);
             reaction.ifPresent(name -> page.query("reaction", name));
             return page;
         };

@@ -66,7 +66,7 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private Request request(Tap tap) {
-        Request request = Request.write(tap.liked() ? "POST" : "DELETE", "/v1/posts/{}/likes", tap.post())
+        Request request = Request.write(tap.liked() ? "POST" : "DELETE", "/v1/posts/{post}/likes", tap.post())
                 .as(user);
         session.ifPresent(value -> request.header("Likewise-Session", value));
         tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
@@ -115,13 +115,13 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /** Returns a reader of the cluster's changes that calls only this node. */
-    public ChangeFeed feed(ChangeFeed.Content content) {
+    public ChangeFeed changeFeed(ChangeFeed.Content content) {
         return new ChangeFeed(port, content);
     }
 
     /** Returns the PN-counter vector of a post. */
     public NodeResponse<PostVector> vector(String post) {
-        return port.call(Request.read("GET", "/v1/posts/{}/vector", post).as(user), json -> {
+        return port.call(Request.read("GET", "/v1/posts/{post}/vector", post).as(user), json -> {
             json.required(json.has("hidden") ? "hidden" : "raw");
             return Json.read(json, PostVector.class);
         });
@@ -129,7 +129,7 @@ public final class NodeClient implements AutoCloseable {
 
     /** Returns the register of any user's like. Requires the scope {@code inspect}. */
     public NodeResponse<LikeState> register(String post, String liker) {
-        return port.call(Request.read("GET", "/v1/posts/{}/likers/{}", post, liker), LikeState::of);
+        return port.call(Request.read("GET", "/v1/posts/{post}/likers/{user}", post, liker), LikeState::of);
     }
 
     /** Returns the regions that the node knows. */

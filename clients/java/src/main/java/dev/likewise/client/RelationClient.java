@@ -49,7 +49,7 @@ public final class RelationClient {
     }
 
     private CompletableFuture<RelationResult> write(String method, String target) {
-        Request request = Request.write(method, "/v1/me/relations/{}/{}", relation, target);
+        Request request = Request.write(method, "/v1/me/relations/{relation}/{target}", relation, target);
         return transport.send(request.as(user).asNewTap(), RelationResult::of);
     }
 
@@ -78,12 +78,12 @@ public final class RelationClient {
 
     private CompletableFuture<Map<String, RelationState>> readOne(List<String> chunk) {
         String target = chunk.get(0);
-        Request request = Request.read("GET", "/v1/relations/{}/{}", relation, target);
+        Request request = Request.read("GET", "/v1/relations/{relation}/{target}", relation, target);
         return transport.send(request.as(user), json -> Map.of(target, Json.read(json, RelationState.class)));
     }
 
     private CompletableFuture<Map<String, RelationState>> readMany(List<String> chunk) {
-        Request request = Request.read("GET", "/v1/relations/{}", relation).query("targets", String.join(",", chunk));
+        Request request = Request.read("GET", "/v1/relations/{relation}", relation).query("targets", String.join(",", chunk));
         return transport.send(request.as(user), json -> {
             JsonNode states = json.required("targets");
             return chunk.stream()
@@ -96,7 +96,7 @@ public final class RelationClient {
     public Listing<Listing.Entry> users(String target) {
         return Listing.ofEntries(
                 transport,
-                () -> Request.read("GET", "/v1/relations/{}/{}/users", relation, target)
+                () -> Request.read("GET", "/v1/relations/{relation}/{target}/users", relation, target)
                         .as(user),
                 "users",
                 "user");
@@ -106,7 +106,7 @@ public final class RelationClient {
     public Listing<Listing.Entry> targets() {
         return Listing.ofEntries(
                 transport,
-                () -> Request.read("GET", "/v1/me/relations/{}", relation).as(user),
+                () -> Request.read("GET", "/v1/me/relations/{relation}", relation).as(user),
                 "targets",
                 "target");
     }
@@ -115,7 +115,7 @@ public final class RelationClient {
     public Listing<Listing.Entry> targetsOf(String other) {
         return Listing.ofEntries(
                 transport,
-                () -> Request.read("GET", "/v1/users/{}/relations/{}", other, relation)
+                () -> Request.read("GET", "/v1/users/{user}/relations/{relation}", other, relation)
                         .as(user),
                 "targets",
                 "target");

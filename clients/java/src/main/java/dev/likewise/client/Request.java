@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Describes a call, and builds the HTTP request for each endpoint. It is not modified after it was sent. */
@@ -24,6 +25,7 @@ final class Request {
     /** The ids that a header carries unchanged. Others go into the query, which proxies are more likely to log. */
     private static final Pattern HEADER_SAFE = Pattern.compile("[!->@-~]+");
 
+    private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final int LINES_PER_TIMEOUT = 1_000;
 
     private final String method;
@@ -43,14 +45,14 @@ final class Request {
         this.method = method;
         this.template = template;
         this.isWrite = isWrite;
-        String[] literals = template.split("\\{}", -1);
-        target.append(literals[0]);
-        for (int i = 0; i < ids.length; i++) {
-            target.append(encode(checkId("id", ids[i]))).append(literals[i + 1]);
+        Matcher parameter = PARAMETER.matcher(template);
+        for (int i = 0; parameter.find(); i++) {
+            parameter.appendReplacement(target, encode(checkId(parameter.group(1), ids[i])));
         }
+        parameter.appendTail(target);
     }
 
-    /** @param template a path with {@code {}} in place of each id */
+    /** @param template a path with a name such as {@code {post}} in place of each id */
     static Request read(String method, String template, String... ids) {
         return new Request(method, template, false, ids);
     }

@@ -53,8 +53,8 @@ final class Transport implements Sender {
         context = settings.context;
         token = settings.token;
         listener = settings.listener;
-        permits = settings.requestsMax;
-        sessions = new Sessions(settings.sessionsMax);
+        permits = settings.maxRequests;
+        sessions = new Sessions(settings.maxSessions);
         // Connecting times out first, because that failure proves that nothing was written.
         http = new Http(settings.httpClient, attemptTimeout.multipliedBy(2).dividedBy(3), true);
         router = new Router(http, settings.seeds, settings.discovery, attemptTimeout);

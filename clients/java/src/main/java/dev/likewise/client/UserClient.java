@@ -123,14 +123,14 @@ public final class UserClient {
      * removes them from this user's followers.
      */
     public void setBlocked(String other, boolean blocked) {
-        await(transport.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{}", other)
+        await(transport.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{other}", other)
                 .as(user)));
     }
 
     /** Removes one of this user's followers, who can follow again unless they are blocked. */
     public void removeFollower(String other) {
         await(transport.send(
-                Request.write("DELETE", "/v1/me/followers/{}", other).as(user)));
+                Request.write("DELETE", "/v1/me/followers/{other}", other).as(user)));
     }
 
     /** Lists the users whom this user has blocked, by id. */

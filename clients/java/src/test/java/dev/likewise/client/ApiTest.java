@@ -71,7 +71,7 @@ class ApiTest {
     @Test
     void feedContinuesWhereItsExportBegan() {
         try (Likewise reader = withToken("search", "events:everything events:read")) {
-            ChangeFeed all = reader.feed(ChangeFeed.Content.EVERYTHING);
+            ChangeFeed all = reader.changeFeed(ChangeFeed.Content.EVERYTHING);
             ChangeFeed feed = all.users(all.ranges().get(0)).slice(0, 1);
             likes.as("reader").like("exported");
             ChangeFeed.FeedPage page = feed.export(Optional.empty());
@@ -96,12 +96,12 @@ class ApiTest {
                             && follow.active())
                     .anyMatch(change -> change instanceof Change.Other other
                             && other.recordType().equals("author"));
-            assertThat(reader.feed(ChangeFeed.Content.COUNTS)
+            assertThat(reader.changeFeed(ChangeFeed.Content.COUNTS)
                             .changes(page.cursor())
                             .changes())
                     .containsExactly(new Change.Count("exported", 0));
         }
-        assertThatThrownBy(likes.feed(ChangeFeed.Content.LIKES)::ranges).satisfies(rejection("insufficient-scope"));
+        assertThatThrownBy(likes.changeFeed(ChangeFeed.Content.LIKES)::ranges).satisfies(rejection("insufficient-scope"));
     }
 
     private static Consumer<Throwable> rejection(String type) {

@@ -29,7 +29,7 @@ class ChangeFeedTest {
             .attemptTimeout(Waits.TIMEOUT)
             .timeout(Waits.TIMEOUT)
             .build();
-    private final ChangeFeed feed = likes.feed(ChangeFeed.Content.LIKES);
+    private final ChangeFeed feed = likes.changeFeed(ChangeFeed.Content.LIKES);
 
     @AfterEach
     void stop() {

@@ -334,7 +334,7 @@ class RetryTest {
     @Test
     void errorInTheTokenSourceFailsOnlyItsCall() {
         AtomicInteger calls = new AtomicInteger();
-        Likewise likes = client(builder -> builder.requestsMax(1).token(() -> {
+        Likewise likes = client(builder -> builder.maxRequests(1).token(() -> {
             if (calls.getAndIncrement() == 0) {
                 throw new NoClassDefFoundError("a/Signer");
             }
@@ -443,7 +443,7 @@ class RetryTest {
 
     @Test
     void malformedTokenFailsTheCallWithoutBeingRevealed() {
-        Likewise likes = client(builder -> builder.token(() -> "top\nsecret").requestsMax(1));
+        Likewise likes = client(builder -> builder.token(() -> "top\nsecret").maxRequests(1));
 
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> likes.as("ann").like("p"))
@@ -489,7 +489,7 @@ class RetryTest {
 
     @Test
     void leastRecentlyActiveUserIsForgotten() {
-        Likewise likes = client(builder -> builder.sessionsMax(2));
+        Likewise likes = client(builder -> builder.maxSessions(2));
         likes.as("ann", "a");
         likes.as("bob", "b");
         likes.as("ann").lookup("p");
@@ -518,7 +518,7 @@ class RetryTest {
     @Test
     void callbackMayBlockOnAnotherWriteOfTheSameUser() {
         node.play(after(release, respond(200, ACCEPTED)));
-        UserClient ann = client(builder -> builder.requestsMax(1)).as("ann");
+        UserClient ann = client(builder -> builder.maxRequests(1)).as("ann");
 
         CompletableFuture<TapResult> nested = ann.likeAsync("p1").thenApply(first -> ann.like("p2"));
         release.complete(null);
@@ -529,7 +529,7 @@ class RetryTest {
     @Test
     void requestsBeyondTheLimitWait() {
         node.play(after(release, respond(200, ACCEPTED)));
-        Likewise likes = client(builder -> builder.requestsMax(1));
+        Likewise likes = client(builder -> builder.maxRequests(1));
 
         likes.as("ann").likeAsync("p");
         awaitRequests(1);

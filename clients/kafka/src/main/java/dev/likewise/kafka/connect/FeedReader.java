@@ -68,7 +68,7 @@ final class FeedReader {
         this.settings = settings;
         this.partition = partition;
         this.offset = offset;
-        feed = client.feed(ChangeFeed.Content.EVERYTHING)
+        feed = client.changeFeed(ChangeFeed.Content.EVERYTHING)
                 .users(partition.users().toString())
                 .slice(partition.slice().index(), partition.slice().count());
         offsetKey = FeedOffset.key(settings, partition);

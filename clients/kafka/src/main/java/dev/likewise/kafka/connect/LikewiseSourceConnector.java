@@ -88,7 +88,7 @@ public final class LikewiseSourceConnector extends SourceConnector {
         }
         if (results.values().stream().allMatch(result -> result.errorMessages().isEmpty())) {
             try (Likewise probe = new ConnectorSettings(values).client(TIMEOUT)) {
-                probe.feed(ChangeFeed.Content.EVERYTHING).ranges();
+                probe.changeFeed(ChangeFeed.Content.EVERYTHING).ranges();
             } catch (ConfigException e) {
                 reject.accept(ConnectorSettings.URLS, e.getMessage());
             } catch (LikewiseException e) {
@@ -118,7 +118,7 @@ public final class LikewiseSourceConnector extends SourceConnector {
 
     private boolean findNewCells() {
         try {
-            List<UserRange> ranges = client.feed(ChangeFeed.Content.EVERYTHING).ranges().stream()
+            List<UserRange> ranges = client.changeFeed(ChangeFeed.Content.EVERYTHING).ranges().stream()
                     .flatMap(range ->
                             FeedOffset.divide(context().offsetStorageReader(), settings, UserRange.parse(range)))
                     .toList();
@@ -139,7 +139,7 @@ public final class LikewiseSourceConnector extends SourceConnector {
                 FeedOffset.load(context().offsetStorageReader(), settings, new FeedPartition(users, slice), ranges);
         if (offset.phase() == FeedOffset.Phase.NEEDS_EXPORT && !offset.cursor().isEmpty()) {
             try {
-                client.feed(ChangeFeed.Content.EVERYTHING)
+                client.changeFeed(ChangeFeed.Content.EVERYTHING)
                         .users(users.toString())
                         .slice(slice.index(), slice.count())
                         .changes(offset.cursor());

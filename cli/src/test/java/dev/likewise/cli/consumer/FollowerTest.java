@@ -338,9 +338,11 @@ class FollowerTest {
                             .export(Optional.empty())
                             .more())
                     .isFalse();
-            assertThatThrownBy(() -> reader.changeFeed(ChangeFeed.Content.EVERYTHING).export(Optional.empty()))
+            assertThatThrownBy(() ->
+                            reader.changeFeed(ChangeFeed.Content.EVERYTHING).export(Optional.empty()))
                     .hasMessageContaining("events:everything");
-            assertThatThrownBy(() -> reader.changeFeed(ChangeFeed.Content.EVERYTHING).changes("0"))
+            assertThatThrownBy(() ->
+                            reader.changeFeed(ChangeFeed.Content.EVERYTHING).changes("0"))
                     .hasMessageContaining("events:everything");
             assertThat(withScope(client.url(), secret, "events:everything")
                             .changeFeed(ChangeFeed.Content.EVERYTHING)

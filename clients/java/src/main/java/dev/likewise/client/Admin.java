@@ -1,5 +1,6 @@
 package dev.likewise.client;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.CellMap;
@@ -13,7 +14,10 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** The values of {@link AdminClient}. Sentences in them are meant for people, and may change. */
+/**
+ * The values of {@link AdminClient}. Sentences in them are meant for people, and may change. If a newer node reports a
+ * state that an enum lacks, it is read as one that claims no success, such as {@link Level#WARNING}.
+ */
 public final class Admin {
     private Admin() {}
 
@@ -156,6 +160,7 @@ public final class Admin {
     /** The severity of a health issue. */
     public enum Level {
         HEALTHY,
+        @JsonEnumDefaultValue
         WARNING,
         CRITICAL
     }
@@ -163,6 +168,7 @@ public final class Admin {
     /** Whether data is safe, is in an unknown state, could be lost with one more failure, or is wrong. */
     public enum Danger {
         SAFE,
+        @JsonEnumDefaultValue
         UNKNOWN,
         AT_RISK,
         DAMAGED
@@ -211,6 +217,7 @@ public final class Admin {
     /** The state of a link. */
     public enum LinkState {
         UP,
+        @JsonEnumDefaultValue
         DOWN,
         REJECTED
     }
@@ -264,6 +271,7 @@ public final class Admin {
     /** The stages of an erasure, which {@code docs/how-to/operate/erasure.md} explains. */
     public enum ErasureState {
         UNKNOWN,
+        @JsonEnumDefaultValue
         OPEN,
         REMOVED,
         IN_FILES,
@@ -325,6 +333,7 @@ public final class Admin {
         RUNNING,
         DONE,
         FAILED,
+        @JsonEnumDefaultValue
         STOPPED
     }
 
@@ -352,9 +361,15 @@ public final class Admin {
      *
      * @param version identifies its present text
      * @param reportedTexts earlier texts that were reported
+     * @param appealReason present while an appeal is pending
      */
     public record Review(
-            Comment comment, String version, long reports, List<String> reasons, List<String> reportedTexts) {
+            Comment comment,
+            String version,
+            long reports,
+            List<String> reasons,
+            List<String> reportedTexts,
+            Optional<String> appealReason) {
 
         static Review of(JsonNode json) {
             return new Review(
@@ -362,9 +377,13 @@ public final class Admin {
                     json.path("version").asText(),
                     json.path("reports").asLong(),
                     Json.list(json.path("reasons"), String.class),
-                    Json.list(json.path("reported_texts"), String.class));
+                    Json.list(json.path("reported_texts"), String.class),
+                    Optional.ofNullable(json.path("appeal_reason").textValue()));
         }
     }
+
+    /** A ban from comments, which has no end if {@code until} is empty. */
+    public record Ban(String user, Instant at, Optional<Instant> until) {}
 
     /**
      * The progress of a split.

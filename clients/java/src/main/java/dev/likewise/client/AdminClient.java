@@ -3,6 +3,7 @@ package dev.likewise.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.client.Admin.Audit;
 import dev.likewise.client.Admin.Backup;
+import dev.likewise.client.Admin.Ban;
 import dev.likewise.client.Admin.Cells;
 import dev.likewise.client.Admin.Digests;
 import dev.likewise.client.Admin.ErasureAudit;
@@ -22,6 +23,7 @@ import dev.likewise.client.Admin.Stats;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +71,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Returns a client for long calls, such as a backup, that shares this one's connections. */
     public AdminClient withTimeout(Duration timeout) {
-        return new AdminClient(port.withTimeout(timeout));
+        return new AdminClient(port.withTimeout(Likewise.Builder.checkTimeout("timeout", timeout)));
     }
 
     /** Returns the state of a node or a gateway. All other calls need a node. */
@@ -130,7 +132,7 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Permanently erases users and posts in all cells, and waits until every node has the removals on
      * its disk, which usually takes 5 to 15 seconds. Other cells are called at their URLs in the cell map, with the same
-     * token. Revoke the users' tokens first, and repeat a call that has failed. {@link Erasure} has the single steps.
+     * token. Revoke the users' tokens first, and repeat a call that has failed.
      *
      * @return the erasure proofs in the given order, users first
      * @throws UnavailableException if a cell is unreachable, in which case nothing was erased
@@ -245,8 +247,8 @@ public final class AdminClient implements AutoCloseable {
         Map<String, String> body = new LinkedHashMap<>(
                 Map.of("cluster_id", backup.clusterId(), "at", backup.at().toString()));
         failure.ifPresent(reason -> body.put("failure", reason));
-        port.call(
-                Request.write("PUT", PREFIX + "backups/{id}/outcome", backup.id()).json(body));
+        port.call(Request.write("PUT", PREFIX + "backups/{id}/outcome", backup.id())
+                .json(body));
     }
 
     /**
@@ -278,7 +280,25 @@ public final class AdminClient implements AutoCloseable {
     public NodeResponse<Comment> moderate(String id, String version, Comment.Status status) {
         Map<String, String> verdict =
                 Map.of("version", version, "status", status.name().toLowerCase(Locale.ROOT));
-        return port.call(Request.write("PUT", PREFIX + "comments/{id}/status", id).json(verdict), Comment.class);
+        return port.call(
+                Request.write("PUT", PREFIX + "comments/{id}/status", id).json(verdict), Comment.class);
+    }
+
+    /** Bans a user from the comments of all posts, until a time or until {@link #liftBan}. It replaces an earlier ban. */
+    public NodeResponse<Ban> ban(String user, Optional<Instant> until) {
+        Map<String, String> body =
+                until.map(end -> Map.of("until", end.toString())).orElse(Map.of());
+        return port.call(Request.write("PUT", PREFIX + "bans/{account}", user).json(body), Ban.class);
+    }
+
+    /** Lifts a user's ban, if there is one. */
+    public void liftBan(String user) {
+        port.call(Request.write("DELETE", PREFIX + "bans/{account}", user));
+    }
+
+    /** Lists the bans that are in effect, newest first, in pages of up to 50. */
+    public Listing<Ban> bans() {
+        return new Listing<>(port, () -> get("bans"), json -> Json.list(json.required("bans"), Ban.class));
     }
 
     /**
@@ -302,7 +322,8 @@ public final class AdminClient implements AutoCloseable {
 
     /** Replaces the admin URLs of the node's own cell in the map. */
     public NodeResponse<Cells> changeUrls(String cell, List<String> urls) {
-        return port.call(Request.write("PUT", PREFIX + "cells/{cell}/urls", cell).json(Map.of("urls", urls)), Cells.class);
+        return port.call(
+                Request.write("PUT", PREFIX + "cells/{cell}/urls", cell).json(Map.of("urls", urls)), Cells.class);
     }
 
     /**

@@ -3,10 +3,12 @@ package dev.likewise.client;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -34,6 +36,7 @@ final class Call<T> {
     private final Transport transport;
     private final Request request;
     private final Function<HttpResponse<byte[]>, T> parser;
+    private final Duration timeout;
     private final long createdNanos = System.nanoTime();
 
     /** All attempts share an id, with which the servers' logs show what became of one that got no response. */
@@ -45,7 +48,7 @@ final class Call<T> {
     /** The endpoints that have failed this call, and from when each may be tried again, by {@link System#nanoTime}. */
     private final Map<Endpoint, Long> tried = new HashMap<>();
 
-    /** The endpoints that belong to another cluster than the request's cursor. */
+    /** The endpoints that have an invalid certificate, or belong to another cluster than the request's cursor. */
     private final Set<Endpoint> excluded = new HashSet<>();
 
     private boolean hasRetriedToken;
@@ -72,10 +75,11 @@ final class Call<T> {
         }
     }
 
-    Call(Transport transport, Request request, Function<HttpResponse<byte[]>, T> parser) {
+    Call(Transport transport, Request request, Function<HttpResponse<byte[]>, T> parser, Duration timeout) {
         this.transport = transport;
         this.request = request;
         this.parser = parser;
+        this.timeout = timeout;
         context = transport.context.capture();
         id = context.computeIfAbsent(
                 Request.ID_HEADER,
@@ -84,12 +88,10 @@ final class Call<T> {
 
     /** @param turn completes when the call may send its first attempt */
     void start(CompletableFuture<?> turn) {
-        ended.copy()
-                .orTimeout(transport.timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionally(expired -> {
-                    transport.http.executor.execute(this::giveUp);
-                    return null;
-                });
+        ended.copy().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionally(expired -> {
+            transport.http.executor.execute(this::giveUp);
+            return null;
+        });
         turn.thenRun(() -> transport.withPermit(this::attempt));
     }
 
@@ -121,11 +123,11 @@ final class Call<T> {
             transport.releasePermit();
             return;
         }
-        Duration allowed = Http.min(request.attemptTimeout(transport.attemptTimeout), transport.timeout.dividedBy(2));
+        Duration allowed = Http.min(attemptTimeout(request.attemptTimeout(transport.attemptTimeout)), remaining());
         long sent = System.nanoTime();
         transport
                 .http
-                .send(http, Http.min(allowed, remaining()))
+                .send(http, allowed)
                 .whenCompleteAsync(
                         (response, thrown) -> {
                             transport.releasePermit();
@@ -134,7 +136,7 @@ final class Call<T> {
                             transport.report(
                                     new Attempt(request.route(), endpoint.url(), attempts, status, since(sent)));
                             if (thrown != null) {
-                                unreachable(endpoint, Http.cause(thrown));
+                                unreachable(endpoint, Http.cause(thrown), allowed);
                             } else if (response.statusCode() / 100 == 2) {
                                 accepted(endpoint, response);
                             } else {
@@ -156,7 +158,7 @@ final class Call<T> {
     private void accepted(Endpoint endpoint, HttpResponse<byte[]> response) {
         // A misrouted request may be accepted by anything, so a success counts only if a node has sent it.
         if (response.headers().firstValue("Likewise-Node").isEmpty()) {
-            unreachable(endpoint, new IOException("the response is not from Likewise; check the seed and any proxy"));
+            unreadable(endpoint, new IOException("the response is not from Likewise; check the seed and any proxy"));
             return;
         }
         if (response.headers().firstValue(ChangeFeed.UNREADABLE_ROWS).isPresent() && canTryAnother(endpoint)) {
@@ -171,7 +173,7 @@ final class Call<T> {
             rejected(endpoint, response, e.problem, Optional.empty());
             return;
         } catch (RuntimeException | LinkageError e) {
-            unreachable(endpoint, new IOException("the response cannot be read: " + e, e));
+            unreadable(endpoint, new IOException("the response cannot be read: " + e, e));
             return;
         }
         transport.router.succeeded(endpoint);
@@ -186,14 +188,26 @@ final class Call<T> {
         result.complete(value);
     }
 
-    private void unreachable(Endpoint endpoint, Throwable cause) {
-        failed(endpoint.url() + " failed with " + cause, null, cause, Http.mayHaveSent(cause));
-        tried.put(endpoint, System.nanoTime());
-        // At the deadline, the endpoint has had less than the usual time.
-        if (!remaining().isZero()) {
+    private void unreadable(Endpoint endpoint, IOException cause) {
+        unreachable(endpoint, cause, transport.attemptTimeout);
+    }
+
+    private void unreachable(Endpoint endpoint, Throwable cause, Duration allowed) {
+        failed(endpoint.url() + " failed with " + Http.describe(cause), null, cause, Http.mayHaveSent(cause));
+        // One impatient call must not move all others to another region.
+        if (cause instanceof HttpTimeoutException && allowed.compareTo(transport.attemptTimeout) < 0) {
+            transport.router.check(endpoint);
+        } else {
             transport.router.unreachable(endpoint);
         }
-        retry(Duration.ZERO);
+        if (Http.invalidCertificate(cause).isEmpty()) {
+            tried.put(endpoint, System.nanoTime());
+            retry(Duration.ZERO);
+        } else if (exclude(endpoint).isEmpty()) {
+            giveUp();
+        } else {
+            retry(Duration.ZERO);
+        }
     }
 
     private void rejected(
@@ -214,7 +228,8 @@ final class Call<T> {
             retry(wait.orElse(Duration.ZERO));
         } else if (rejection.type().equals(ChangeFeed.GONE) && canTryAnother(endpoint)) {
             retry(Duration.ZERO);
-        } else if (rejection.type().equals(ChangeFeed.WRONG_CLUSTER) && canContinueWithout(endpoint)) {
+        } else if (rejection.type().equals(ChangeFeed.WRONG_CLUSTER)
+                && exclude(endpoint).stream().anyMatch(transport.router::works)) {
             retry(Duration.ZERO);
         } else if (rejection.status() == 401 && !hasRetriedToken) {
             hasRetriedToken = true;
@@ -234,11 +249,11 @@ final class Call<T> {
         return !tried.containsKey(next) && transport.router.works(next);
     }
 
-    /** Excludes an endpoint from this call, so that the others decide its outcome, even if they have been asked. */
-    private boolean canContinueWithout(Endpoint endpoint) {
+    /** Excludes an endpoint from this call, and returns the others, which decide its outcome even if they were asked. */
+    private List<Endpoint> exclude(Endpoint endpoint) {
         excluded.add(endpoint);
-        tried.put(endpoint, System.nanoTime() + transport.timeout.toNanos());
-        return transport.router.worksWithout(excluded);
+        tried.put(endpoint, System.nanoTime() + timeout.toNanos());
+        return transport.router.without(excluded);
     }
 
     private synchronized void failed(String description, Problem rejection, Throwable cause, boolean isAmbiguous) {
@@ -251,7 +266,8 @@ final class Call<T> {
 
     private void retry(Duration wait) {
         // An attempt that has no time to finish would only make the outcome unknown.
-        Duration left = remaining().minus(transport.attemptTimeout.dividedBy(3));
+        Duration left =
+                remaining().minus(attemptTimeout(transport.attemptTimeout).dividedBy(3));
         if (result.isDone() || wait.compareTo(left) >= 0) {
             giveUp();
             return;
@@ -260,8 +276,13 @@ final class Call<T> {
         transport.http.after(Http.min(delay, left)).execute(() -> transport.withPermit(this::attempt));
     }
 
+    /** Leaves time to fail over. */
+    private Duration attemptTimeout(Duration usual) {
+        return Http.min(usual, timeout.dividedBy(2));
+    }
+
     private Duration remaining() {
-        return Http.max(Duration.ZERO, transport.timeout.minus(since(createdNanos)));
+        return Http.max(Duration.ZERO, timeout.minus(since(createdNanos)));
     }
 
     private static Duration since(long nanos) {

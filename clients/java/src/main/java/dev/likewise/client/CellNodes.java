@@ -17,6 +17,7 @@ import java.util.function.Function;
 /**
  * One node of each cell, for operations that need all users. A cluster without cells is a single part.
  *
+ * @hidden public only for the {@code likewise} command
  * @param parts ordered by range; together they cover each user exactly once
  */
 public record CellNodes(List<Part> parts) {

@@ -88,7 +88,7 @@ public sealed interface Change {
      */
     static Change parse(String json) {
         JsonNode line = Json.parse(json.getBytes(StandardCharsets.UTF_8));
-        if (line.has("count")) {
+        if (line.has("count") && !line.has("version")) {
             return new Count(text(line, "post"), line.get("count").asLong());
         }
         Metadata metadata = new Metadata(
@@ -146,6 +146,7 @@ public sealed interface Change {
     /**
      * Returns this change as a register, for a consumer that merges all kinds of records alike.
      *
+     * @hidden
      * @throws IllegalArgumentException for a {@link Count}, or if a field is out of range
      */
     default RegisterChange toRegister() {

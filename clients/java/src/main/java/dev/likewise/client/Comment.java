@@ -1,5 +1,6 @@
 package dev.likewise.client;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
  * @param likes empty if the user hides all counts
  * @param liked whether the user likes the comment; false without a user
  * @param replies the number of visible replies
+ * @param appeal present only for the author of a comment that a moderator has hidden
  */
 public record Comment(
         String id,
@@ -29,7 +31,8 @@ public record Comment(
         OptionalLong likes,
         boolean liked,
         long replies,
-        boolean pinned) {
+        boolean pinned,
+        Optional<Appeal> appeal) {
     /** Who sees a comment, besides moderators. */
     public enum Status {
         /** Everybody. */
@@ -43,6 +46,22 @@ public record Comment(
         /** Everybody, but only as a marker for its replies. */
         DELETED,
         /** Its author, to whom it appears as {@link #VISIBLE}. */
-        BLOCKED
+        BLOCKED,
+        /** A status of a newer node. */
+        @JsonEnumDefaultValue
+        UNKNOWN
+    }
+
+    /** The state of an {@linkplain CommentClient#appeal appeal}. */
+    public enum Appeal {
+        /** The author can appeal. */
+        AVAILABLE,
+        /** A moderator has yet to decide. */
+        PENDING,
+        /** The comment stays hidden. */
+        REJECTED,
+        /** A state of a newer node. */
+        @JsonEnumDefaultValue
+        UNKNOWN
     }
 }

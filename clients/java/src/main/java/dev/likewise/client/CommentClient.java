@@ -14,12 +14,12 @@ public final class CommentClient {
     private static final String ALL = "/v1/posts/{post}/comments";
     private static final String ONE = ALL + "/{id}";
 
-    private final Transport transport;
+    private final Sender sender;
     private final String user;
     private final String post;
 
-    CommentClient(Transport transport, String user, String post) {
-        this.transport = transport;
+    CommentClient(Sender sender, String user, String post) {
+        this.sender = sender;
         this.user = user;
         this.post = post;
     }
@@ -61,23 +61,23 @@ public final class CommentClient {
     }
 
     private Comment comment(Request request) {
-        return await(transport.send(request.as(user), json -> Json.read(json, Comment.class)));
+        return await(sender.send(request.as(user), json -> Json.read(json, Comment.class)));
     }
 
     /** Deletes a comment permanently. Allowed for its author, the post's author and moderators. */
     public void delete(String id) {
-        await(transport.send(Request.write("DELETE", ONE, post, id).as(user)));
+        await(sender.send(Request.write("DELETE", ONE, post, id).as(user)));
     }
 
     /** Likes or unlikes a comment. */
     public TapResult setLiked(String id, boolean liked) {
         Request request = Request.write(liked ? "PUT" : "DELETE", ONE + "/like", post, id);
-        return await(transport.send(request.as(user).asNewTap(), TapResult::of));
+        return await(sender.send(request.as(user).asNewTap(), TapResult::of));
     }
 
     /** Pins or unpins a top-level comment. The post's author can pin up to three. */
     public void setPinned(String id, boolean pinned) {
-        await(transport.send(
+        await(sender.send(
                 Request.write(pinned ? "PUT" : "DELETE", ONE + "/pin", post, id).as(user)));
     }
 
@@ -87,8 +87,17 @@ public final class CommentClient {
      * @param reason up to 200 bytes of UTF-8; may be empty
      */
     public void report(String id, String reason) {
-        Request request = Request.write("POST", ONE + "/reports", post, id).as(user);
-        await(transport.send(request.json(reason.isEmpty() ? Map.of() : Map.of("reason", reason))));
+        await(sender.send(withReason("/reports", id, reason).as(user)));
+    }
+
+    /** Asks the moderators to review the user's own hidden comment, once. The reason is as in {@link #report}. */
+    public Comment appeal(String id, String reason) {
+        return comment(withReason("/appeal", id, reason));
+    }
+
+    private Request withReason(String action, String id, String reason) {
+        return Request.write("POST", ONE + action, post, id)
+                .json(reason.isEmpty() ? Map.of() : Map.of("reason", reason));
     }
 
     /** Lists the top-level comments that the user may see. A page has up to 50. */
@@ -104,7 +113,7 @@ public final class CommentClient {
 
     private Listing<Comment> listing(Supplier<Request> request) {
         return new Listing<>(
-                transport, () -> request.get().as(user), json -> Json.list(json.required("comments"), Comment.class));
+                sender, () -> request.get().as(user), json -> Json.list(json.required("comments"), Comment.class));
     }
 
     /** The order of top-level comments. */

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  * The steps of {@link AdminClient#erase}, for a caller that shows a preview or the progress. It calls a node
  * of every cell, because the likers of a post and the followers of a user are in all of them. Each request names the
  * range that its node had at discovery, so that a split cannot hide users from it. Not thread-safe.
+ *
+ * @hidden public only for the {@code likewise} command
  */
 public final class Erasure {
     /** The syntax of an erasure proof. */

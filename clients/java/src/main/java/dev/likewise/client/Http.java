@@ -10,8 +10,10 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -23,6 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
@@ -114,7 +117,27 @@ final class Http {
     static boolean mayHaveSent(Throwable cause) {
         return !(cause instanceof ConnectException
                 || cause instanceof HttpConnectTimeoutException
-                || cause instanceof SSLHandshakeException);
+                || cause instanceof SSLHandshakeException
+                || invalidCertificate(cause).isPresent());
+    }
+
+    /** Returns why this side has rejected the server's certificate, which no retry can change. */
+    static Optional<Throwable> invalidCertificate(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(CertificateException.class::isInstance)
+                .findFirst();
+    }
+
+    /** Describes the failure of a request, with the remedy for an invalid certificate. */
+    static String describe(Throwable failure) {
+        // The JDK has no exception types for these causes.
+        return invalidCertificate(failure)
+                .map(Throwable::getMessage)
+                .map(reason -> reason.matches("No (subject alternative|name matching).*")
+                        ? "a certificate for another host name (" + reason + "); use a name that the certificate lists"
+                        : "an untrusted certificate (" + reason + "); renew it if it has expired, or add its CA to the"
+                                + " JVM's trust store (javax.net.ssl.trustStore) or to the builder's httpClient")
+                .orElse(failure.toString());
     }
 
     static Optional<Duration> retryAfter(HttpResponse<?> response) {

@@ -19,8 +19,9 @@ import java.util.function.Function;
 import java.util.stream.StreamSupport;
 
 /**
- * Maps responses to records. Unknown fields are ignored, so that a newer node can add some. A missing flag is false, a
- * missing collection or optional is empty, and any other missing object is an {@link IllegalArgumentException}.
+ * Maps responses to records. So that a newer node can add to the API, unknown fields are ignored, and an unknown value
+ * of an enum becomes its {@code JsonEnumDefaultValue}. A missing flag is false, a missing collection or optional is
+ * empty, and any other missing object is an {@link IllegalArgumentException}.
  */
 final class Json {
     private static final JsonSetter.Value EMPTY_IF_MISSING = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
@@ -29,6 +30,7 @@ final class Json {
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
             .withConfigOverride(List.class, list -> list.setSetterInfo(EMPTY_IF_MISSING))
             .withConfigOverride(Map.class, map -> map.setSetterInfo(EMPTY_IF_MISSING))

@@ -30,12 +30,21 @@ import java.util.function.Supplier;
  * <p>The client discovers the regions, calls the nearest one that works, and returns to a nearer one when that has
  * recovered. It retries each call until {@link Builder#timeout}. A retried like counts once and does not override a
  * later unlike, even in another region.
+ *
+ * <p>It learns the nodes from {@code GET /v1/regions}, pings each at the start and every 30 seconds, and spreads users
+ * over the nodes of the region with the lowest latency. After a connection error, a 5xx or {@link
+ * Builder#attemptTimeout}, a call retries at the next node. Other calls then avoid the node too, although that takes
+ * three calls in a row with a 5xx. It is pinged after 1 to 11 seconds, and traffic returns once that succeeds. A rate
+ * limit causes a wait instead of a failover. A call never retries at a node whose certificate is invalid, and fails
+ * immediately if there is no other. Changes of region and invalid certificates are logged through {@link System.Logger}.
  */
 public final class Likewise implements AutoCloseable {
     private final Transport transport;
+    private final Sender sender;
 
-    private Likewise(Builder builder) {
-        transport = new Transport(builder);
+    private Likewise(Transport transport, Duration timeout) {
+        this.transport = transport;
+        sender = transport.sender(timeout);
     }
 
     /** Returns a builder, which needs at least one {@linkplain Builder#seed seed}. */
@@ -44,11 +53,24 @@ public final class Likewise implements AutoCloseable {
     }
 
     /**
+     * Returns a view of this client whose calls have another {@linkplain Builder#timeout timeout}:
+     *
+     * <pre>{@code
+     * likes.withTimeout(Duration.ofMillis(300)).as("alice").lookup(posts);
+     * }</pre>
+     *
+     * <p>It is cheap, and shares this client's connections and sessions. Do not close it, which closes this client too.
+     */
+    public Likewise withTimeout(Duration timeout) {
+        return new Likewise(transport, Builder.checkTimeout("timeout", timeout));
+    }
+
+    /**
      * Returns a client that acts for a user. It is cheap, so there is no need to keep it. If the cluster requires
      * tokens, the token must have the scope {@code users:act}, or be this user's own.
      */
     public UserClient as(String user) {
-        return new UserClient(transport, Request.checkId("user", user));
+        return new UserClient(sender, transport.sessions, Request.checkId("user", user));
     }
 
     /**
@@ -69,7 +91,7 @@ public final class Likewise implements AutoCloseable {
      * token. Use it for public counts.
      */
     public UserClient self() {
-        return new UserClient(transport, Request.SELF);
+        return new UserClient(sender, transport.sessions, Request.SELF);
     }
 
     /**
@@ -90,23 +112,24 @@ public final class Likewise implements AutoCloseable {
                 .toList();
         Request request = Request.write("POST", "/v1/likes:batch")
                 .lines(lines.stream().map(Tap.ByUser::toLine).toList());
-        return transport.send(request, json -> BatchResult.of(json, lines));
+        return sender.send(request, json -> BatchResult.of(json, lines));
     }
 
     /**
-     * Names the author of a post, which notifications, blocks and comment moderation depend on. Requires the scope
-     * {@code posts:write}.
+     * Names the author of a post, which notifications, blocks and comment moderation depend on. It replaces both
+     * settings of the post. Requires the scope {@code posts:write}.
      *
      * @param hideCount whether only the author sees the post's counts
      */
     public void setAuthor(String post, String author, boolean hideCount) {
         Map<String, Object> settings = Map.of("author", author, "hide_count", hideCount);
-        await(transport.send(Request.write("PUT", "/v1/posts/{post}/settings", post).json(settings)));
+        await(sender.send(
+                Request.write("PUT", "/v1/posts/{post}/settings", post).json(settings)));
     }
 
     /** Returns a reader of the cluster's changes. It is cheap, and sends no request yet. */
     public ChangeFeed changeFeed(ChangeFeed.Content content) {
-        return new ChangeFeed(transport, content);
+        return new ChangeFeed(sender, content);
     }
 
     /** Watches one post; see {@link #watch(Collection, Consumer)}. */
@@ -122,12 +145,12 @@ public final class Likewise implements AutoCloseable {
      * @param listener is called by one thread at a time. A busy post's intermediate counts are skipped.
      */
     public Subscription watch(Collection<String> posts, Consumer<LiveCount> listener) {
-        return Subscription.open(transport, Optional.empty(), posts, listener);
+        return Subscription.open(transport, self(), Optional.empty(), posts, listener);
     }
 
     /** Like {@link #watch(Collection, Consumer)}, for a relation whose count is public, such as {@code follows}. */
     public Subscription watch(String relation, Collection<String> targets, Consumer<LiveCount> listener) {
-        return Subscription.open(transport, Optional.of(relation), targets, listener);
+        return Subscription.open(transport, self(), Optional.of(relation), targets, listener);
     }
 
     /** Returns the region that calls go to at the moment, or empty if no node has responded to a ping yet. */
@@ -136,8 +159,8 @@ public final class Likewise implements AutoCloseable {
     }
 
     /**
-     * Ends all subscriptions, and blocks until the pending calls have completed, which takes at most
-     * {@link Builder#timeout}. Later calls throw {@link IllegalStateException}.
+     * Ends all subscriptions, and blocks until the pending calls have completed, which takes at most their
+     * timeout. Later calls throw {@link IllegalStateException}.
      */
     @Override
     public void close() {
@@ -265,7 +288,7 @@ public final class Likewise implements AutoCloseable {
             if (seeds.isEmpty()) {
                 throw new IllegalStateException("no seed is set: call seed(URL) with the address of a node");
             }
-            return new Likewise(this);
+            return new Likewise(new Transport(this), timeout);
         }
 
         static Duration checkTimeout(String name, Duration duration) {

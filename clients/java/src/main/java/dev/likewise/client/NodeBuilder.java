@@ -64,7 +64,11 @@ public final class NodeBuilder<C> {
         return this;
     }
 
-    /** Makes blocking calls throw the application's own exceptions in place of the documented ones. */
+    /**
+     * Makes blocking calls throw the caller's own exceptions in place of the documented ones.
+     *
+     * @hidden public only for the {@code likewise} command
+     */
     public NodeBuilder<C> exceptionMapper(Function<LikewiseException, RuntimeException> mapper) {
         exceptions = mapper;
         return this;

@@ -55,7 +55,7 @@ public final class NodeClient implements AutoCloseable {
         port.call(Request.read("GET", "/v1/ping"));
     }
 
-    /** Sends a like or an unlike. It has an idempotency key only if it states a key or an age. */
+    /** Sends a like or an unlike. Unlike {@link UserClient#tap}, it adds neither a key nor a time. */
     public NodeResponse<TapResult> tap(Tap tap) {
         return port.call(request(tap), TapResult::of);
     }

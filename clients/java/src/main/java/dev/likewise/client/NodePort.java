@@ -91,7 +91,7 @@ record NodePort(
                     }
                     throw cause instanceof LikewiseException known
                             ? known
-                            : new UnavailableException(call + " failed with " + cause, null, cause);
+                            : new UnavailableException(call + " failed with " + Http.describe(cause), null, cause);
                 });
     }
 

@@ -17,7 +17,11 @@ import java.time.Duration;
  */
 public record Problem(int status, String type, String detail, Duration retryAfter, String requestId)
         implements Serializable {
-    /** The {@link #detail} of a response that has none. */
+    /**
+     * The {@link #detail} of a response that has none.
+     *
+     * @hidden public only for the {@code likewise} command
+     */
     public static final String NO_DETAIL = "the response is not from Likewise; check the address and any proxy";
 
     private static final int TEXT_BYTES_MAX = 500;

@@ -18,12 +18,12 @@ public final class RelationClient {
     /** This many ids of the maximum length fit into a request line when they are percent-encoded. */
     private static final int LOOKUP_TARGETS_MAX = 40;
 
-    private final Transport transport;
+    private final Sender sender;
     private final String user;
     private final String relation;
 
-    RelationClient(Transport transport, String user, String relation) {
-        this.transport = transport;
+    RelationClient(Sender sender, String user, String relation) {
+        this.sender = sender;
         this.user = user;
         this.relation = relation;
     }
@@ -50,7 +50,7 @@ public final class RelationClient {
 
     private CompletableFuture<RelationResult> write(String method, String target) {
         Request request = Request.write(method, "/v1/me/relations/{relation}/{target}", relation, target);
-        return transport.send(request.as(user).asNewTap(), RelationResult::of);
+        return sender.send(request.as(user).asNewTap(), RelationResult::of);
     }
 
     /**
@@ -79,12 +79,13 @@ public final class RelationClient {
     private CompletableFuture<Map<String, RelationState>> readOne(List<String> chunk) {
         String target = chunk.get(0);
         Request request = Request.read("GET", "/v1/relations/{relation}/{target}", relation, target);
-        return transport.send(request.as(user), json -> Map.of(target, Json.read(json, RelationState.class)));
+        return sender.send(request.as(user), json -> Map.of(target, Json.read(json, RelationState.class)));
     }
 
     private CompletableFuture<Map<String, RelationState>> readMany(List<String> chunk) {
-        Request request = Request.read("GET", "/v1/relations/{relation}", relation).query("targets", String.join(",", chunk));
-        return transport.send(request.as(user), json -> {
+        Request request =
+                Request.read("GET", "/v1/relations/{relation}", relation).query("targets", String.join(",", chunk));
+        return sender.send(request.as(user), json -> {
             JsonNode states = json.required("targets");
             return chunk.stream()
                     .collect(Collectors.toMap(
@@ -95,7 +96,7 @@ public final class RelationClient {
     /** Lists the users of a target, such as its followers, by id. */
     public Listing<Listing.Entry> users(String target) {
         return Listing.ofEntries(
-                transport,
+                sender,
                 () -> Request.read("GET", "/v1/relations/{relation}/{target}/users", relation, target)
                         .as(user),
                 "users",
@@ -105,8 +106,9 @@ public final class RelationClient {
     /** Lists this user's own targets, newest first. */
     public Listing<Listing.Entry> targets() {
         return Listing.ofEntries(
-                transport,
-                () -> Request.read("GET", "/v1/me/relations/{relation}", relation).as(user),
+                sender,
+                () -> Request.read("GET", "/v1/me/relations/{relation}", relation)
+                        .as(user),
                 "targets",
                 "target");
     }
@@ -114,7 +116,7 @@ public final class RelationClient {
     /** Lists another user's targets, newest first. */
     public Listing<Listing.Entry> targetsOf(String other) {
         return Listing.ofEntries(
-                transport,
+                sender,
                 () -> Request.read("GET", "/v1/users/{user}/relations/{relation}", other, relation)
                         .as(user),
                 "targets",

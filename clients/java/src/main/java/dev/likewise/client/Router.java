@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -41,6 +42,9 @@ final class Router {
 
     /** The seeds come first, in their given order. */
     private final Map<URI, Endpoint> endpoints = new LinkedHashMap<>();
+
+    private final Set<Endpoint> checking = ConcurrentHashMap.newKeySet();
+    private final Set<URI> untrusted = ConcurrentHashMap.newKeySet();
 
     /** The working endpoints of the chosen region. Empty if all endpoints are failing. */
     private List<Endpoint> preferred = List.of();
@@ -98,8 +102,10 @@ final class Router {
         return !endpoint.isFailing;
     }
 
-    synchronized boolean worksWithout(Set<Endpoint> excluded) {
-        return endpoints.values().stream().anyMatch(endpoint -> !endpoint.isFailing && !excluded.contains(endpoint));
+    synchronized List<Endpoint> without(Set<Endpoint> excluded) {
+        return endpoints.values().stream()
+                .filter(endpoint -> !excluded.contains(endpoint))
+                .toList();
     }
 
     /** Whether calls go to other endpoints than this one. */
@@ -164,29 +170,33 @@ final class Router {
 
     /** Measures the working endpoints and asks for the cluster's nodes, now and then periodically. Does not block. */
     void refresh() {
-        List<Endpoint> working;
-        synchronized (this) {
-            working = endpoints.values().stream()
-                    .filter(endpoint -> !endpoint.isFailing)
-                    .toList();
-        }
-        working.forEach(this::measureOrFail);
+        without(Set.of()).forEach(this::check);
         http.later(REFRESH_INTERVAL, this::refresh);
     }
 
-    private void measureOrFail(Endpoint endpoint) {
-        measure(endpoint).thenAccept(works -> {
-            if (!works) {
-                unreachable(endpoint);
-            }
-        });
+    /** Measures a working endpoint, unless that is in progress, and avoids it if it does not respond. */
+    void check(Endpoint endpoint) {
+        if (works(endpoint) && checking.add(endpoint)) {
+            measure(endpoint).thenAccept(works -> {
+                if (!works) {
+                    unreachable(endpoint);
+                }
+                checking.remove(endpoint);
+            });
+        }
     }
 
     /** Takes the faster of two pings, because the first includes the connection setup. */
     private CompletableFuture<Boolean> measure(Endpoint endpoint) {
         return ping(endpoint)
                 .thenCompose(first -> ping(endpoint).thenAccept(second -> measured(endpoint, first, second)))
-                .handle((nothing, failure) -> failure == null);
+                .handle((nothing, failure) -> {
+                    // Failover would otherwise hide this until the last region fails.
+                    if (Http.invalidCertificate(failure).isPresent() && untrusted.add(endpoint.url())) {
+                        LOG.log(Level.WARNING, "{0} failed with {1}", endpoint.url(), Http.describe(failure));
+                    }
+                    return failure == null;
+                });
     }
 
     private record Ping(String region, long nanos) {}

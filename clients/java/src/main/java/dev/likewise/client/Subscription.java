@@ -30,6 +30,7 @@ public final class Subscription implements AutoCloseable {
     private static final int IDS_PER_MESSAGE = 150;
 
     private final Transport transport;
+    private final UserClient self;
     private final Optional<String> relation;
     private final List<String> ids;
     private final Consumer<LiveCount> listener;
@@ -41,21 +42,30 @@ public final class Subscription implements AutoCloseable {
     private volatile Connection connection;
 
     private Subscription(
-            Transport transport, Optional<String> relation, List<String> ids, Consumer<LiveCount> listener) {
+            Transport transport,
+            UserClient self,
+            Optional<String> relation,
+            List<String> ids,
+            Consumer<LiveCount> listener) {
         this.transport = transport;
+        this.self = self;
         this.relation = relation;
         this.ids = ids;
         this.listener = requireNonNull(listener);
     }
 
     static Subscription open(
-            Transport transport, Optional<String> relation, Collection<String> ids, Consumer<LiveCount> listener) {
+            Transport transport,
+            UserClient self,
+            Optional<String> relation,
+            Collection<String> ids,
+            Consumer<LiveCount> listener) {
         if (ids.isEmpty()) {
             throw new IllegalArgumentException("ids: none (expected: at least one)");
         }
         List<String> distinct =
                 ids.stream().map(id -> Request.checkId("id", id)).distinct().toList();
-        Subscription subscription = new Subscription(transport, relation, distinct, listener);
+        Subscription subscription = new Subscription(transport, self, relation, distinct, listener);
         transport.register(subscription);
         transport.http.later(Duration.ZERO, () -> subscription.connect(0));
         return subscription;
@@ -99,7 +109,6 @@ public final class Subscription implements AutoCloseable {
 
     /** Reads the counts once. As an ordinary call, this fails over, and finds out why a socket was rejected. */
     private CompletableFuture<Void> poll() {
-        UserClient self = new UserClient(transport, Request.SELF);
         return relation.isEmpty()
                 ? self.lookupAsync(ids)
                         .thenAccept(posts ->

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Starts {@linkplain Call calls}, limits their requests in flight, and holds what they share. Thread-safe. */
-final class Transport implements Sender {
+final class Transport {
     private static final System.Logger LOG = System.getLogger(Likewise.class.getName());
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
 
@@ -30,7 +30,6 @@ final class Transport implements Sender {
     final Router router;
     final Sessions sessions;
     final CallerContext context;
-    final Duration timeout;
     final Duration attemptTimeout;
 
     private final Optional<Supplier<String>> token;
@@ -38,7 +37,7 @@ final class Transport implements Sender {
 
     private final Set<Call<?>> pendingCalls = new HashSet<>();
 
-    /** The end of the last pending write of each user. */
+    /** The end of all pending writes of each user. */
     private final Map<String, CompletableFuture<Void>> lastWrites = new ConcurrentHashMap<>();
 
     private final Set<Subscription> subscriptions = new HashSet<>();
@@ -47,9 +46,8 @@ final class Transport implements Sender {
     private boolean isClosed;
 
     Transport(Likewise.Builder settings) {
-        timeout = settings.timeout;
         // A call needs time to fail over.
-        attemptTimeout = Http.min(settings.attemptTimeout, timeout.dividedBy(2));
+        attemptTimeout = Http.min(settings.attemptTimeout, settings.timeout.dividedBy(2));
         context = settings.context;
         token = settings.token;
         listener = settings.listener;
@@ -61,15 +59,18 @@ final class Transport implements Sender {
         router.refresh();
     }
 
-    /** Sends a request whose response has no body of interest. */
-    CompletableFuture<Void> send(Request request) {
-        return send(request, json -> null);
+    /** Returns a sender whose calls may each take this long. */
+    Sender sender(Duration timeout) {
+        return new Sender() {
+            @Override
+            public <T> CompletableFuture<T> sendForResponse(Request request, Function<HttpResponse<byte[]>, T> parser) {
+                return start(request, new Call<>(Transport.this, request, parser, timeout));
+            }
+        };
     }
 
-    @Override
-    public <T> CompletableFuture<T> sendForResponse(Request request, Function<HttpResponse<byte[]>, T> parser) {
-        Call<T> call = new Call<>(this, request, parser);
-        CompletableFuture<Void> previous = null;
+    private <T> CompletableFuture<T> start(Request request, Call<T> call) {
+        CompletableFuture<Void> turn = CompletableFuture.completedFuture(null);
         synchronized (this) {
             requireOpen();
             pendingCalls.add(call);
@@ -77,8 +78,11 @@ final class Transport implements Sender {
             // posts, the session would therefore keep only one.
             if (request.isWrite() && request.user().isPresent()) {
                 String user = request.user().get();
-                previous = lastWrites.put(user, call.ended);
-                call.ended.thenRun(() -> lastWrites.remove(user, call.ended));
+                turn = lastWrites.getOrDefault(user, turn);
+                // A call with a short timeout can end before its turn.
+                CompletableFuture<Void> next = CompletableFuture.allOf(turn, call.ended);
+                lastWrites.put(user, next);
+                next.thenRun(() -> lastWrites.remove(user, next));
             }
         }
         call.ended.thenRun(() -> {
@@ -86,7 +90,7 @@ final class Transport implements Sender {
                 pendingCalls.remove(call);
             }
         });
-        call.start(previous == null ? CompletableFuture.completedFuture(null) : previous);
+        call.start(turn);
         return call.result;
     }
 

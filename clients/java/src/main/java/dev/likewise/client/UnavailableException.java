@@ -2,7 +2,10 @@ package dev.likewise.client;
 
 import java.util.Optional;
 
-/** No node could serve the call in time, or a rate limit lasts longer. It had no effect, and may succeed later. */
+/**
+ * No node could serve the call in time, a rate limit lasts longer, or no node has a valid certificate. The call had no
+ * effect, and may succeed later.
+ */
 public final class UnavailableException extends LikewiseException {
     private static final long serialVersionUID = 1L;
 

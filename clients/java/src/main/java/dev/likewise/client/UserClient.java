@@ -19,12 +19,15 @@ import java.util.concurrent.CompletableFuture;
  * include a write only once it has replicated.
  */
 public final class UserClient {
+    private static final int FOLLOWS_MAX = 500;
 
-    private final Transport transport;
+    private final Sender sender;
+    private final Sessions sessions;
     private final String user;
 
-    UserClient(Transport transport, String user) {
-        this.transport = transport;
+    UserClient(Sender sender, Sessions sessions, String user) {
+        this.sender = sender;
+        this.sessions = sessions;
         this.user = user;
     }
 
@@ -61,7 +64,7 @@ public final class UserClient {
                 .query("post", tap.post())
                 .identifying(tap.completed(Tap.now()));
         tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
-        return transport.send(request, TapResult::of);
+        return sender.send(request, TapResult::of);
     }
 
     /** Returns the count of a post, and whether the user likes it. The count of an unknown post is 0. */
@@ -72,7 +75,7 @@ public final class UserClient {
     /** The asynchronous form of {@link #lookup(String, Detail...)}. */
     public CompletableFuture<PostLikes> lookupAsync(String post, Detail... details) {
         List<String> one = List.of(Request.checkId("post", post));
-        return transport.send(
+        return sender.send(
                 PostLikes.request(user, one, List.of(), details),
                 json -> PostLikes.of(json, one).get(post));
     }
@@ -86,36 +89,54 @@ public final class UserClient {
 
     /** The asynchronous form of {@link #lookup(Collection, Detail...)}. */
     public CompletableFuture<Map<String, PostLikes>> lookupAsync(Collection<String> posts, Detail... details) {
+        return lookupAsync(posts, List.of(), details);
+    }
+
+    /**
+     * Like {@link #lookup(Collection, Detail...)}, for an application that stores follows itself.
+     *
+     * @param follows the users who come first in a {@link Detail#SAMPLE}, most important first, of which the first 500
+     *     count. If it is empty, the node uses the relation {@code follows}. For a post with a hidden count, they apply
+     *     only with the scope {@code likers:read}.
+     */
+    public Map<String, PostLikes> lookup(Collection<String> posts, List<String> follows, Detail... details) {
+        return await(lookupAsync(posts, follows, details));
+    }
+
+    /** The asynchronous form of {@link #lookup(Collection, List, Detail...)}. */
+    public CompletableFuture<Map<String, PostLikes>> lookupAsync(
+            Collection<String> posts, List<String> follows, Detail... details) {
+        List<String> first = follows.stream().limit(FOLLOWS_MAX).toList();
         return Transport.inChunks(
                 posts,
                 PostLikes.perRequest(details),
-                chunk -> transport.send(
-                        PostLikes.request(user, chunk, List.of(), details), json -> PostLikes.of(json, chunk)));
+                chunk ->
+                        sender.send(PostLikes.request(user, chunk, first, details), json -> PostLikes.of(json, chunk)));
     }
 
     /** Lists the users who like a post, by id. By default, this requires a user. */
     public Listing<Listing.Entry> likers(String post) {
-        return Listing.likers(transport, user, post, Optional.empty());
+        return Listing.likers(sender, user, post, Optional.empty());
     }
 
     /** Lists the users who have given a post one reaction, by id. Pages of a rare reaction are often empty. */
     public Listing<Listing.Entry> likers(String post, String reaction) {
-        return Listing.likers(transport, user, post, Optional.of(reaction));
+        return Listing.likers(sender, user, post, Optional.of(reaction));
     }
 
     /** Lists the posts that the user likes, newest first. */
     public Listing<Listing.Entry> likes() {
-        return Listing.likes(transport, user);
+        return Listing.likes(sender, user);
     }
 
     /** Returns a client for {@code shares}, {@code saves} or a relation that the cluster declares, such as follows. */
     public RelationClient relation(String name) {
-        return new RelationClient(transport, user, name);
+        return new RelationClient(sender, user, name);
     }
 
     /** Returns a client for the comments of a post. */
     public CommentClient comments(String post) {
-        return new CommentClient(transport, user, post);
+        return new CommentClient(sender, user, post);
     }
 
     /**
@@ -123,20 +144,20 @@ public final class UserClient {
      * removes them from this user's followers.
      */
     public void setBlocked(String other, boolean blocked) {
-        await(transport.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{other}", other)
+        await(sender.send(Request.write(blocked ? "PUT" : "DELETE", "/v1/me/blocked/{other}", other)
                 .as(user)));
     }
 
     /** Removes one of this user's followers, who can follow again unless they are blocked. */
     public void removeFollower(String other) {
-        await(transport.send(
+        await(sender.send(
                 Request.write("DELETE", "/v1/me/followers/{other}", other).as(user)));
     }
 
     /** Lists the users whom this user has blocked, by id. */
     public Listing<String> blocked() {
         return new Listing<>(
-                transport,
+                sender,
                 () -> Request.read("GET", "/v1/me/blocked").as(user),
                 json -> Json.list(json.required("users"), String.class));
     }
@@ -148,7 +169,7 @@ public final class UserClient {
      * @return empty if this client knows of no write by the user
      */
     public Optional<String> session() {
-        return transport.sessions.get(user);
+        return sessions.get(user);
     }
 
     /** Additional data in a {@link PostLikes}. */

@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -145,6 +147,20 @@ class AdminClientTest {
                         .status())
                 .isEqualTo(Comment.Status.FILTERED);
         assertThat(admin.moderationQueue().stream()).isEmpty();
+
+        CommentClient ann = likes.as("ann").comments("p");
+        assertThat(ann.get(id).appeal()).hasValue(Comment.Appeal.AVAILABLE);
+        assertThat(ann.appeal(id, "A joke").appeal()).hasValue(Comment.Appeal.PENDING);
+        assertThat(admin.moderationQueue().stream())
+                .map(Admin.Review::appealReason)
+                .containsExactly(Optional.of("A joke"));
+
+        Optional<Instant> until = Optional.of(Instant.now().plusSeconds(3_600).truncatedTo(ChronoUnit.SECONDS));
+        assertThat(admin.ban("ann", until).value().until()).isEqualTo(until);
+        assertThat(admin.ban("bob", Optional.empty()).value().until()).isEmpty();
+        assertThatThrownBy(() -> ann.add("Again")).hasMessageContaining("403 banned");
+        admin.liftBan("ann");
+        assertThat(admin.bans().stream()).map(Admin.Ban::user).containsExactly("bob");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -101,7 +102,8 @@ class ApiTest {
                             .changes())
                     .containsExactly(new Change.Count("exported", 0));
         }
-        assertThatThrownBy(likes.changeFeed(ChangeFeed.Content.LIKES)::ranges).satisfies(rejection("insufficient-scope"));
+        assertThatThrownBy(likes.changeFeed(ChangeFeed.Content.LIKES)::ranges)
+                .satisfies(rejection("insufficient-scope"));
     }
 
     private static Consumer<Throwable> rejection(String type) {
@@ -218,6 +220,21 @@ class ApiTest {
         assertThat(post.relations().get("shares").count()).hasValue(1);
         assertThat(post.viewers()).hasValue(0);
         assertThat(post.sample()).containsExactly(new PostLikes.Liker("fan", "😂", true));
+    }
+
+    @Test
+    void sampleBeginsWithTheFollowsThatTheApplicationSupplies() {
+        Stream.of("old", "b", "c", "d").forEach(user -> likes.as(user).like("sampled"));
+        List<String> follows = IntStream.range(0, 600)
+                .mapToObj(i -> i == 499 ? "old" : "stranger" + i)
+                .toList();
+
+        PostLikes post = likes.as("viewer")
+                .lookup(List.of("sampled"), follows, Detail.SAMPLE)
+                .get("sampled");
+
+        assertThat(post.sample()).map(PostLikes.Liker::user).containsExactly("old", "d", "c");
+        assertThat(post.sample()).map(PostLikes.Liker::followed).containsExactly(true, false, false);
     }
 
     @Test

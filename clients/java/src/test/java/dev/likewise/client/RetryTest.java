@@ -101,6 +101,60 @@ class RetryTest {
     }
 
     @Test
+    void errorNamesTheParametersOfThePathButNotTheIds() {
+        node.play(problem(400, "bad-request"));
+        RelationClient follows = client().as("ann").relation("follows");
+
+        assertThatThrownBy(() -> follows.add("$1 bob"))
+                .hasMessageStartingWith("PUT /v1/me/relations/{relation}/{target} was rejected")
+                .hasMessageNotContainingAny("ann", "bob");
+        assertThat(node.received).map(Received::target).containsExactly("/v1/me/relations/follows/%241%20bob");
+        assertThatThrownBy(() -> follows.add("")).hasMessageStartingWith("target: empty");
+    }
+
+    @Test
+    void shortTimeoutEndsOnlyItsOwnCallAndMovesNoTraffic() {
+        try (ScriptedNode other = new ScriptedNode()) {
+            for (int i = 0; i < 10; i++) {
+                node.play(after(release, hangUp()));
+                other.play(after(release, hangUp()));
+            }
+            Likewise likes = client(builder -> builder.seed(other.url()).timeout(Duration.ofDays(1)));
+            await().until(() -> likes.region().isPresent());
+            CompletableFuture<PostLikes> patient = likes.as("ann").lookupAsync("p");
+
+            assertThatThrownBy(() ->
+                            likes.withTimeout(Duration.ofMillis(300)).as("ann").lookup("p"))
+                    .isInstanceOf(UnavailableException.class);
+
+            // The region is empty while all nodes are avoided, which lasts for at least a second.
+            await().during(Duration.ofMillis(200))
+                    .failFast(() -> likes.region().isEmpty())
+                    .until(() -> !patient.isDone());
+            patient.cancel(false);
+            release.complete(null);
+        }
+    }
+
+    @Test
+    void writeThatTimesOutInTheQueueLetsNoLaterOneOvertake() {
+        node.play(after(release, session("first")));
+        Likewise likes = client();
+        CompletableFuture<TapResult> first = likes.as("ann").likeAsync("p");
+        awaitRequests(1);
+
+        assertThatThrownBy(
+                        () -> likes.withTimeout(Duration.ofMillis(20)).as("ann").like("q"))
+                .isInstanceOf(UnavailableException.class);
+        CompletableFuture<TapResult> third = likes.as("ann").likeAsync("r");
+        await().during(Duration.ofMillis(200)).failFast(third::isDone).until(() -> !first.isDone());
+        release.complete(null);
+        third.join();
+
+        assertThat(headers("Likewise-Session")).containsExactly(null, "first");
+    }
+
+    @Test
     void callWithoutAResponseNamesItsOwnRequestId() {
         node.play(
                 ScriptedNode.after(release, ScriptedNode.hangUp()),

@@ -13,12 +13,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 
 /** A real Kafka broker in a process of its own: one node, which is also the controller. It creates no topics itself. */
 public final class Broker implements AutoCloseable {
@@ -54,8 +59,8 @@ public final class Broker implements AutoCloseable {
                     transaction.state.log.num.partitions=1
                     group.initial.rebalance.delay.ms=0
                     group.min.session.timeout.ms=1000
-                    # After a kill, the controller takes the broker back only when its old session has ended.
-                    broker.session.timeout.ms=3000
+                    # A busy machine must not leave the partitions without a leader; see endSession.
+                    broker.session.timeout.ms=120000
                     broker.heartbeat.interval.ms=250
                     log.initial.task.delay.ms=1000
                     log.retention.check.interval.ms=500
@@ -70,14 +75,34 @@ public final class Broker implements AutoCloseable {
     }
 
     /** Runs in the broker's process. It formats the disk there, which saves the start of one more JVM. */
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         String settings = directory.resolve("server.properties").toString();
         if (!Files.exists(directory.resolve("data"))) {
             String[] format = {"format", "--config", settings, "--cluster-id=" + Uuid.randomUuid()};
             kafka.tools.StorageTool.execute(format, System.out);
+        } else {
+            endSession(Utils.loadProps(settings));
         }
         kafka.Kafka.main(new String[] {settings});
+    }
+
+    /**
+     * Runs only the controller, to tell it that the killed broker is gone. The broker would otherwise start as the leader
+     * of its partitions, resume the transactions that it was completing, and lose the leadership when its old session
+     * expires. Kafka 4.4 takes partitions without a leader for deleted, and never writes their markers (KAFKA-20734).
+     * Aborting such a transaction afterward is no remedy, because it may have been committed.
+     */
+    private static void endSession(Properties settings) throws Exception {
+        String listener = settings.getProperty("listeners").split(",", -1)[1];
+        settings.putAll(Map.of("process.roles", "controller", "listeners", listener));
+        KafkaRaftServer controller = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
+        controller.startup();
+        try (Admin admin = Admin.create(Map.of("bootstrap.controllers", listener.split("//", -1)[1]))) {
+            admin.unregisterBroker(1).all().get();
+        }
+        controller.shutdown();
+        controller.awaitShutdown();
     }
 
     /** The value for {@code bootstrap.servers}. It stays the same after a kill. */

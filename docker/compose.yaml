@@ -206,6 +206,7 @@ services:
       - dev
       - /run/secrets/kafka
       - bootstrap.servers=kafka:19092
+      - state.dir=/var/tmp/likewise-kafka
       - likewise.urls=http://us-1:8080,http://us-2:8080
     depends_on: [kafka, us-1, us-2]
     # The state stays in the container, because Kafka can restore it.

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.cli.ConnectDistributed;
 import org.apache.kafka.connect.runtime.Herder;
@@ -69,7 +70,7 @@ public final class Main {
                 return;
             }
             Map<String, String> settings = settings(words.subList(1, words.size()));
-            failure = (words.get(0).equals("dev") ? startBoth(settings) : startStreams(settings)).awaitFailure();
+            failure = (words.get(0).equals("dev") ? startBoth(settings) : startStreams(settings, false)).awaitFailure();
         } catch (ExecutionException e) {
             failure = e.getCause();
         } catch (RuntimeException | InterruptedException e) {
@@ -111,8 +112,9 @@ public final class Main {
         System.out.println(RegisterDump.write(settings, Path.of(arguments.get(0))));
     }
 
-    private static StreamsApplication startStreams(Map<String, String> settings) throws InterruptedException {
-        StreamsApplication application = new StreamsApplication(new StreamsSettings(settings));
+    private static StreamsApplication startStreams(Map<String, String> settings, boolean restores)
+            throws InterruptedException {
+        StreamsApplication application = new StreamsApplication(new StreamsSettings(settings), restores);
         Runtime.getRuntime().addShutdownHook(new Thread(application::close));
         return application;
     }
@@ -120,6 +122,9 @@ public final class Main {
     private static StreamsApplication startBoth(Map<String, String> settings)
             throws InterruptedException, ExecutionException {
         settings.putIfAbsent("bootstrap.servers", "127.0.0.1:9092");
+        settings.putIfAbsent("state.dir", System.getProperty("user.home") + "/.cache/likewise-kafka");
+        // After a crash, the group waits this long for the previous process.
+        settings.putIfAbsent("session.timeout.ms", "10000");
         Map<String, String> connector = new HashMap<>(Map.of(
                 "name",
                 "likewise",
@@ -140,8 +145,15 @@ public final class Main {
             }
         }
         ofConnector.parse(connector);
-        // This comes first, because it checks the broker and creates the connector's topic.
-        StreamsApplication application = startStreams(settings);
+        // This comes first, because it checks the broker and creates the connector's topic. The previous run's state
+        // may be from a crash, or from a broker that has since been replaced.
+        StreamsApplication application = startStreams(settings, true);
+        for (ConfigValue value :
+                new LikewiseSourceConnector().validate(connector).configValues()) {
+            if (!value.errorMessages().isEmpty()) {
+                throw new ConfigException(value.errorMessages().get(0));
+            }
+        }
         String prefix = new StreamsSettings(settings).getString(CommonSettings.PREFIX);
         FutureCallback<Herder.Created<ConnectorInfo>> created = new FutureCallback<>();
         new ConnectDistributed()

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.connect.util.RetryUtil;
 import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.TopologyDescription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,17 @@ final class Provisioning {
             "offsets.topic.replication.factor", "__consumer_offsets",
             "transaction.state.log.min.isr", "__transaction_state",
             "transaction.state.log.replication.factor", "__transaction_state"));
+
+    /** As Kafka Streams sets them. It deletes the records of a repartition topic once it has processed them. */
+    private static final Map<String, String> REPARTITION_CONFIGS = Map.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.CLEANUP_POLICY_DELETE,
+            TopicConfig.RETENTION_MS_CONFIG,
+            "-1",
+            TopicConfig.SEGMENT_BYTES_CONFIG,
+            Integer.toString(50 << 20),
+            TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+            "CreateTime");
 
     private final Admin admin;
     private final StreamsSettings settings;
@@ -63,13 +77,13 @@ final class Provisioning {
      *
      * @throws KafkaException with a message for the operator
      */
-    static void run(StreamsSettings settings, StreamsConfig kafka) throws InterruptedException {
+    static void run(StreamsSettings settings, StreamsConfig kafka, Topology topology) throws InterruptedException {
         try (Admin admin = Admin.create(kafka.getAdminConfigs("likewise-provisioning"))) {
             Provisioning provisioning = new Provisioning(admin, settings, kafka);
             Set<String> existing = await(
                     admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
             provisioning.checkBrokers(existing);
-            provisioning.createTopics(existing);
+            provisioning.createTopics(existing, topology);
             provisioning.checkTopics();
             provisioning.initializeOffsets();
         } catch (TimeoutException e) {
@@ -109,12 +123,11 @@ final class Provisioning {
         }
     }
 
-    private void createTopics(Set<String> existing) throws InterruptedException {
+    private void createTopics(Set<String> existing, Topology topology) throws InterruptedException {
         Optional<Short> replicas = Optional.of(
                         kafka.getInt(StreamsConfig.REPLICATION_FACTOR_CONFIG).shortValue())
                 .filter(factor -> factor > 0);
-        List<NewTopic> missing = Stream.of(Topic.values())
-                .filter(topic -> !existing.contains(settings.topic(topic)))
+        Stream<NewTopic> own = Stream.of(Topic.values())
                 .map(topic -> new NewTopic(
                                 settings.topic(topic),
                                 Optional.of(topic == Topic.DEAD_LETTERS ? 1 : settings.partitions()),
@@ -123,7 +136,19 @@ final class Provisioning {
                                 TopicConfig.CLEANUP_POLICY_CONFIG,
                                 cleanupPolicy(topic),
                                 TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
-                                StreamsSettings.COMPACTION_LAG_MAX)))
+                                StreamsSettings.COMPACTION_LAG_MAX)));
+        // Kafka Streams creates these only after subscribing to them, and its consumer warns in the meantime.
+        Map<String, String> configs = new HashMap<>(REPARTITION_CONFIGS);
+        kafka.originalsWithPrefix(StreamsConfig.TOPIC_PREFIX)
+                .forEach((name, value) -> configs.put(name, value.toString()));
+        Stream<NewTopic> repartitions = topology.describe().subtopologies().stream()
+                .flatMap(part -> part.nodes().stream())
+                .map(node -> node instanceof TopologyDescription.Sink sink ? sink.topic() : null)
+                .filter(Objects::nonNull)
+                .map(name -> kafka.getString(StreamsConfig.APPLICATION_ID_CONFIG) + "-" + name)
+                .map(name -> new NewTopic(name, Optional.of(settings.partitions()), replicas).configs(configs));
+        List<NewTopic> missing = Stream.concat(own, repartitions)
+                .filter(topic -> !existing.contains(topic.name()))
                 .toList();
         for (Future<Void> created : admin.createTopics(missing).values().values()) {
             try {

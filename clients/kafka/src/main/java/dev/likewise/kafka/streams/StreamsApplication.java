@@ -26,12 +26,13 @@ public final class StreamsApplication implements AutoCloseable {
     /**
      * Creates the missing topics, which blocks, and starts processing in the background.
      *
+     * @param restores whether to discard the local state, and restore it from Kafka
      * @throws KafkaException if the settings or the Kafka cluster are unusable
      */
-    public StreamsApplication(StreamsSettings settings) throws InterruptedException {
+    public StreamsApplication(StreamsSettings settings, boolean restores) throws InterruptedException {
         StreamsConfig kafka = new StreamsConfig(settings.kafka());
         Topology topology = LikesTopology.build(settings);
-        Provisioning.run(settings, kafka);
+        Provisioning.run(settings, kafka, topology);
         streams = new KafkaStreams(topology, kafka);
         streams.setUncaughtExceptionHandler(error -> {
             failure.complete(explain(error, settings));
@@ -43,6 +44,9 @@ public final class StreamsApplication implements AutoCloseable {
                 failure.complete(new KafkaException("Kafka Streams has stopped; the log above has the reason"));
             }
         });
+        if (restores) {
+            streams.cleanUp();
+        }
         streams.start();
     }
 

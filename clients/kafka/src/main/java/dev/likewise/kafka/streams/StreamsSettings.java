@@ -90,8 +90,9 @@ public final class StreamsSettings extends CommonSettings {
                 64 << 10,
                 StreamsConfig.topicPrefix(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG),
                 COMPACTION_LAG_MAX));
-        // There are no global stores, but Kafka Streams warns unless this is set.
+        // There are no global stores, but Kafka Streams warns unless this is set, also for its assignor.
         kafka.put("processing.exception.handler.global.enabled", true);
+        kafka.put(StreamsConfig.mainConsumerPrefix("processing.exception.handler.global.enabled"), true);
         kafka.putAll(originals());
         kafka.keySet().removeIf(name -> name.startsWith(NAMESPACE));
         Object guarantee = kafka.get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG);

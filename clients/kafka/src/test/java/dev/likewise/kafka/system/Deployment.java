@@ -76,9 +76,13 @@ final class Deployment implements AutoCloseable {
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(
                             dir.resolve(name + ".log").toFile()));
             // A killed process leaves its native libraries in the temporary directory.
+            Path temporary = Files.createDirectories(dir.resolve("tmp"));
             builder.environment()
                     .putAll(Map.of(
-                            "LIKEWISE_NO_BUILD", "1", "LIKEWISE_JAVA_OPTS", javaOptions + " -Djava.io.tmpdir=" + dir));
+                            "LIKEWISE_NO_BUILD",
+                            "1",
+                            "LIKEWISE_JAVA_OPTS",
+                            javaOptions + " -Djava.io.tmpdir=" + temporary));
             process = builder.start();
             isExpectedToRun = true;
             return this;
@@ -224,6 +228,11 @@ final class Deployment implements AutoCloseable {
                 scheduled.rebalance.max.delay.ms=0
                 """.formatted(
                         broker.bootstrap(), worker.url(), plugins, isExactlyOnce ? "enabled" : "disabled"));
+        // The filter is one of our classes.
+        Path logging = Files.writeString(
+                dir.resolve(name + "-logback.xml"),
+                Files.readString(TARGET.resolve("likewise-kafka/config/logback.xml"))
+                        .replaceAll("<filter .*", ""));
         try (Stream<Path> jars = Files.list(TARGET.resolve("likewise-kafka/lib"))) {
             String classPath = jars.filter(
                             jar -> !jar.getFileName().toString().matches("(likewise|kafka-streams|rocksdb).*"))
@@ -235,7 +244,7 @@ final class Deployment implements AutoCloseable {
                     .with(
                             "-Djava.io.tmpdir=" + dir,
                             "-Djava.rmi.server.hostname=127.0.0.1",
-                            "-Dlogback.configurationFile=" + TARGET.resolve("likewise-kafka/config/logback.xml"),
+                            "-Dlogback.configurationFile=" + logging,
                             "-cp",
                             classPath,
                             "org.apache.kafka.connect.cli.ConnectDistributed",

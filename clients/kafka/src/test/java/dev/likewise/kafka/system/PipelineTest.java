@@ -10,6 +10,7 @@ import dev.likewise.kafka.Topic;
 import dev.likewise.kafka.system.Deployment.Program;
 import dev.likewise.testkit.Postgres;
 import dev.likewise.testkit.Slow;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +62,8 @@ class PipelineTest {
             try (Likewise likes = client(us).build()) {
                 likes.setAuthor("p", "writer", false);
                 likes.as("ann").like("p");
-                deployment.application(
+                deployment.javaOptions = deployment.javaOptions.replace(" -Dlog=INFO", "");
+                Program dev = deployment.application(
                         "dev",
                         "dev",
                         "likewise.urls=" + us.url() + "," + eu.url(),
@@ -69,6 +71,12 @@ class PipelineTest {
                         "likewise.notifications.hold.ms=0");
                 deployment.eventually(() ->
                         assertThat(readers.counts(Topic.AUTHORS, "author")).containsEntry("writer", 1L));
+                dev.kill();
+                int before = dev.log().length();
+                dev.start();
+                deployment.eventually(
+                        () -> assertThat(dev.log().substring(before)).contains("Streaming the likes", "is RUNNING"));
+                assertQuiet(dev);
 
                 try (var producer = new KafkaProducer<>(
                         Map.<String, Object>of("bootstrap.servers", deployment.broker.bootstrap()),
@@ -113,6 +121,36 @@ class PipelineTest {
 
             deployment.eventually(() -> readers.assertLikes(Set.of("p ann")));
             assertThat(readers.fields(Topic.EVENTS, "user", "cause")).contains("lost missing");
+        }
+    }
+
+    /** On a busy machine, Kafka may still warn of a retry, which is why a few warnings are allowed. */
+    private static void assertQuiet(Program dev) throws IOException {
+        assertThat(dev.log()).doesNotContain("\tat ", " ERROR ", "corrupted", "-repartition", "StreamsConfig");
+        assertThat(dev.log().lines())
+                .filteredOn(line -> line.contains(" WARN "))
+                .hasSizeLessThanOrEqualTo(3);
+    }
+
+    @Test
+    void devReportsAWrongTokenAndAMissingBrokerInAFewLines() throws Exception {
+        try (Deployment deployment = new Deployment(dir)) {
+            Path secret = Files.writeString(dir.resolve("secret"), "0123456789abcdef".repeat(4));
+            Program node = deployment.node("main", "us", "--bootstrap", "--auth=jwt", "--jwt-secret-file=" + secret);
+            deployment.javaOptions = deployment.javaOptions.replace(" -Dlog=INFO", "");
+
+            Program denied = deployment.application(
+                    "denied", "dev", "likewise.urls=" + node.awaitReady().url(), "likewise.token=wrong");
+            assertThat(denied.expectExit(2)).contains("likewise-kafka: Check likewise.token");
+            assertQuiet(denied);
+
+            deployment.broker.kill();
+            Program alone =
+                    deployment.application("alone", "dev", "default.api.timeout.ms=5000", "request.timeout.ms=5000");
+            assertThat(alone.expectExit(1))
+                    .containsOnlyOnce("could not be established")
+                    .contains("likewise-kafka: Kafka does not respond");
+            assertQuiet(alone);
         }
     }
 

@@ -1,10 +1,12 @@
 package dev.likewise.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -30,10 +32,7 @@ class ExamplesTest {
         try (TestCluster cluster = new TestCluster(dir)) {
             compile(example.replace(
                     "8080", "" + cluster.bootstrap("us").httpAddress().getPort()));
-            try (URLClassLoader loader = new URLClassLoader(
-                    new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
-                loader.loadClass("Example").getMethod("run").invoke(null);
-            }
+            run();
 
             assertThat(TestCluster.count(cluster.get("us"), "sunrise")).isEqualTo(1);
         }
@@ -46,6 +45,29 @@ class ExamplesTest {
         assertThat(examples).isNotEmpty();
         // The first example creates the client, and the others are independent of each other.
         compile(examples.get(0) + examples.stream().skip(1).collect(Collectors.joining("}{", "{", "}")));
+    }
+
+    @Test
+    void feedOfTheGuidePrintsWhatItShows() throws Exception {
+        String guide = "docs/how-to/integrate/java.md";
+        try (TestCluster cluster = new TestCluster(dir)) {
+            String url = "http://127.0.0.1:" + cluster.bootstrap("us").httpAddress().getPort();
+            String feed = String.join("", examples(guide).subList(1, 4)).replace("ofMillis(500)", "ofMinutes(1)");
+            compile("try (Likewise likes = Likewise.builder().seed(\"" + url + "\").build()) {" + feed + "}");
+
+            assertThat(Files.readString(ROOT.resolve(guide)))
+                    .contains("```text\n" + run().replaceFirst("^true\n", "") + "```");
+        }
+    }
+
+    /** Runs the compiled example, and returns its output. */
+    private String run() throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
+            loader.loadClass("Example").getMethod("run", PrintStream.class).invoke(null, new PrintStream(out, true, UTF_8));
+        }
+        return out.toString(UTF_8);
     }
 
     private static List<String> examples(String page) throws IOException {
@@ -67,9 +89,9 @@ class ExamplesTest {
                     static Tokens tokens;
                     static String cookie;
 
-                    public static void run() { %s }
+                    public static void run(java.io.PrintStream out) { %s }
                 }
-                """.formatted(statements));
+                """.formatted(statements.replace("System.out", "out")));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(null, errors, errors, "-proc:none", "-encoding", "UTF-8", source.toString());

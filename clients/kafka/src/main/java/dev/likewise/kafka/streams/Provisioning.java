@@ -88,6 +88,8 @@ final class Provisioning {
             provisioning.initializeOffsets();
         } catch (TimeoutException e) {
             throw unreachable(kafka, e);
+        } catch (AuthorizationException e) {
+            throw new KafkaException("Kafka denies access; grant the ACLs that docs/reference/kafka.md lists", e);
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.function.Function;
  * @hidden public only for the {@code likewise} command
  * @param parts ordered by range; together they cover each user exactly once
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public record CellNodes(List<Part> parts) {
     /**
      * A cell, and one of its nodes.

@@ -149,6 +149,7 @@ public sealed interface Change {
      * @hidden
      * @throws IllegalArgumentException for a {@link Count}, or if a field is out of range
      */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
     default RegisterChange toRegister() {
         if (this instanceof Like like) {
             return like.metadata.register(

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  *
  * @hidden public only for the {@code likewise} command
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class Erasure {
     /** The syntax of an erasure proof. */
     public static final Pattern PROOF = Pattern.compile("(user|post)-[0-9a-f]{32}");

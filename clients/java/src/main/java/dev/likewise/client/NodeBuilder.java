@@ -69,6 +69,7 @@ public final class NodeBuilder<C> {
      *
      * @hidden public only for the {@code likewise} command
      */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
     public NodeBuilder<C> exceptionMapper(Function<LikewiseException, RuntimeException> mapper) {
         exceptions = mapper;
         return this;

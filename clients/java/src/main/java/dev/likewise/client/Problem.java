@@ -22,6 +22,7 @@ public record Problem(int status, String type, String detail, Duration retryAfte
      *
      * @hidden public only for the {@code likewise} command
      */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
     public static final String NO_DETAIL = "the response is not from Likewise; check the address and any proxy";
 
     private static final int TEXT_BYTES_MAX = 500;

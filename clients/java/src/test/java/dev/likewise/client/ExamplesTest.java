@@ -51,7 +51,8 @@ class ExamplesTest {
     void feedOfTheGuidePrintsWhatItShows() throws Exception {
         String guide = "docs/how-to/integrate/java.md";
         try (TestCluster cluster = new TestCluster(dir)) {
-            String url = "http://127.0.0.1:" + cluster.bootstrap("us").httpAddress().getPort();
+            String url =
+                    "http://127.0.0.1:" + cluster.bootstrap("us").httpAddress().getPort();
             String feed = String.join("", examples(guide).subList(1, 4)).replace("ofMillis(500)", "ofMinutes(1)");
             compile("try (Likewise likes = Likewise.builder().seed(\"" + url + "\").build()) {" + feed + "}");
 
@@ -63,9 +64,11 @@ class ExamplesTest {
     /** Runs the compiled example, and returns its output. */
     private String run() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (URLClassLoader loader = new URLClassLoader(
-                new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
-            loader.loadClass("Example").getMethod("run", PrintStream.class).invoke(null, new PrintStream(out, true, UTF_8));
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
+            loader.loadClass("Example")
+                    .getMethod("run", PrintStream.class)
+                    .invoke(null, new PrintStream(out, true, UTF_8));
         }
         return out.toString(UTF_8);
     }
@@ -79,7 +82,8 @@ class ExamplesTest {
     }
 
     private void compile(String statements) throws IOException {
-        Path source = Files.writeString(dir.resolve("Example.java"), """
+        Path source =
+                Files.writeString(dir.resolve("Example.java"), """
                 import dev.likewise.client.*;
                 import java.time.*;
                 import java.util.*;

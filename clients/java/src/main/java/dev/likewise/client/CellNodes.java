@@ -17,8 +17,10 @@ import java.util.function.Function;
 /**
  * One node of each cell, for operations that need all users. A cluster without cells is a single part.
  *
+ * @hidden public only for the {@code likewise} command
  * @param parts ordered by range; together they cover each user exactly once
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public record CellNodes(List<Part> parts) {
     /**
      * A cell, and one of its nodes.
@@ -31,7 +33,7 @@ public record CellNodes(List<Part> parts) {
          *
          * @param unsynced whether pages may include writes that are not durable, which a failed disk requires
          */
-        public ChangeFeed feed(ChangeFeed.Content content, boolean unsynced) {
+        public ChangeFeed changeFeed(ChangeFeed.Content content, boolean unsynced) {
             ChangeFeed feed = new ChangeFeed(node.port, content).with("unsynced", Boolean.toString(unsynced));
             return cell.isEmpty() ? feed : feed.with("cell", cell);
         }

@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
  * The steps of {@link AdminClient#erase}, for a caller that shows a preview or the progress. It calls a node
  * of every cell, because the likers of a post and the followers of a user are in all of them. Each request names the
  * range that its node had at discovery, so that a split cannot hide users from it. Not thread-safe.
+ *
+ * @hidden public only for the {@code likewise} command
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden.
 public final class Erasure {
     /** The syntax of an erasure proof. */
     public static final Pattern PROOF = Pattern.compile("(user|post)-[0-9a-f]{32}");

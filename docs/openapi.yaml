@@ -5601,7 +5601,7 @@ components:
       type: boolean
     Vector:
       type: object
-      required: [post, applied, lag_ms]
+      required: [post, applied, staleness_ms]
       if:
         required: [hidden]
       then:
@@ -5640,7 +5640,7 @@ components:
           type: object
           additionalProperties:
             type: string
-        lag_ms:
+        staleness_ms:
           description: >-
             The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
           type: object
@@ -5724,7 +5724,7 @@ components:
             type: string
     Status:
       type: object
-      required: [cluster, region, node, replica, version, started_at, uptime_ms, ready, reasons, warnings, shards, spread, as_of, behind, lag_ms, peers, members, acks, durability, siblings, unsent_deltas, pending_shards, tombstones, audit]
+      required: [cluster, region, node, replica, version, started_at, uptime_ms, ready, reasons, warnings, shards, spread, as_of, behind, staleness_ms, peers, members, acks, durability, siblings, unsent_deltas, pending_shards, tombstones, audit]
       properties:
         cluster_id:
           type: string
@@ -5769,7 +5769,7 @@ components:
           type: array
           items:
             type: string
-        lag_ms:
+        staleness_ms:
           description: >-
             The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
           type: object

@@ -76,7 +76,7 @@ public final class FakeLikes {
         vector.put("raw", sum(post));
         vector.put("regions", regions);
         vector.put("applied", Map.of());
-        vector.put("lag_ms", Map.of());
+        vector.put("staleness_ms", Map.of());
         return vector;
     }
 

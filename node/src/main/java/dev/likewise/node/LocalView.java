@@ -86,7 +86,7 @@ record LocalView(NodeConfig config, Engine engine, PeerLinks links, SiblingLinks
         Freshness freshness = engine.freshness();
         // During its initial sync, a node may not know the other regions yet and would claim to be up to date.
         return engine.lifecycle().isPending(Phase.JOINING)
-                ? new Freshness(Instant.EPOCH, freshness.behind(), freshness.lagMillis())
+                ? new Freshness(Instant.EPOCH, freshness.behind(), freshness.stalenessMillis())
                 : freshness;
     }
 

@@ -76,7 +76,7 @@ class RetireTest {
             cluster.stop("eu");
             Instant stopped = Instant.now();
 
-            await().until(() -> us.view().freshness().lagMillis().get("eu") > 3_000);
+            await().until(() -> us.view().freshness().stalenessMillis().get("eu") > 3_000);
             assertThat(us.view().freshness().asOf()).isBefore(stopped);
             HealthIssue issue = us.view().health().issues().get(0);
             assertThat(issue.detail()).contains("as_of cannot advance until eu/eu-1 is reachable.");

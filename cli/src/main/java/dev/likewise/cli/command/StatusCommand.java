@@ -426,7 +426,7 @@ public final class StatusCommand extends ClientCommand {
     }
 
     private static String counts(NodeStatus status, List<Peer> peers) {
-        String ages = status.lagMs().entrySet().stream()
+        String ages = status.stalenessMs().entrySet().stream()
                 .map(region -> region.getKey() + " " + Text.grouped(region.getValue()) + " ms")
                 .collect(Collectors.joining(", "));
         List<String> silent =

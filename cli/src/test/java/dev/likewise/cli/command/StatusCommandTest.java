@@ -18,7 +18,7 @@ public class StatusCommandTest {
     private static final String STATUS = """
             {"cluster":"c","region":"us","node":"us-1","replica":"us/us-1/0c","version":"0.1","started_at":"2026-11-30T20:00:00.000Z",
             "uptime_ms":192000,"ready":%s,"reasons":[%s],"shards":16,"spread":1,"as_of":"2026-11-30T20:03:11.000Z","behind":["ap"],
-            "lag_ms":{"ap":6000,"eu":40},"peers":{"up":1,"down":1,"rejected":0},"members":{"active":3,"retired":1},
+            "staleness_ms":{"ap":6000,"eu":40},"peers":{"up":1,"down":1,"rejected":0},"members":{"active":3,"retired":1},
             "acks":"region","durability":"node","siblings":[],
             "unsent_deltas":2,"pending_shards":0,"tombstones":{"live":12,"credited":3,"purged":1200},
             "audit":{"drift_posts":%d,"checked_at":"2026-11-30T20:01:00.000Z","running":false,"last":null}}

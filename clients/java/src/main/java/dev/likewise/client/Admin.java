@@ -32,7 +32,7 @@ public final class Admin {
      * @param asOf it has the writes of all regions up to this time
      * @param behind the regions whose writes are late
      * @param durability what a write can expect now
-     * @param lagMs the age of the counts, by region
+     * @param stalenessMs the age of the counts, by region
      * @param acks the durability that the node's settings ask for
      * @param siblings the other nodes of the region whose link is up
      * @param unsentDeltas the node's deltas that no peer has acknowledged
@@ -54,7 +54,7 @@ public final class Admin {
             Instant asOf,
             List<String> behind,
             Durability durability,
-            Map<String, Long> lagMs,
+            Map<String, Long> stalenessMs,
             Durability acks,
             MemberCounts members,
             List<Sibling> siblings,

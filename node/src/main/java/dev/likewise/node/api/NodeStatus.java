@@ -19,7 +19,7 @@ import java.util.Map;
  * @param warnings problems that need an operator even though the node is ready
  * @param asOf the counts include all writes that any region acknowledged before this time
  * @param behind the regions from which the node has not heard recently
- * @param lagMillis the age of the counts, by region
+ * @param stalenessMillis the age of the counts, by region
  * @param acks the {@code acks} setting: {@code region} or {@code node}
  * @param durability the durability that a write on this node can currently expect: {@code region} or {@code node}
  * @param siblings the other nodes of the region whose link is up
@@ -44,7 +44,7 @@ public record NodeStatus(
         int spread,
         Instant asOf,
         List<String> behind,
-        Map<String, Long> lagMillis,
+        Map<String, Long> stalenessMillis,
         Links peers,
         MemberList members,
         String acks,

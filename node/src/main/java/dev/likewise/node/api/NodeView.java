@@ -111,9 +111,9 @@ public interface NodeView extends ServerView {
      *
      * @param asOf as far as this node knows, it has all writes that any region acknowledged before this time
      * @param behind the regions whose data here is more than 5 s old, ignoring nodes that their own region has lost
-     * @param lagMillis the age of the data from each other region, and from the local region while that is behind
+     * @param stalenessMillis the age of the data from each other region, and from the local region while that is behind
      */
-    record Freshness(Instant asOf, SortedSet<String> behind, Map<String, Long> lagMillis) {
+    record Freshness(Instant asOf, SortedSet<String> behind, Map<String, Long> stalenessMillis) {
         /** Returns {@link #asOf} in a form that can be compared with the timestamps of registers. */
         public HybridTimestamp asOfTimestamp() {
             return HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, asOf));

@@ -78,7 +78,7 @@ final class GatewayView implements ServerView {
      */
     synchronized void tick() {
         SortedSet<String> behind = new TreeSet<>();
-        Map<String, Long> lagMillis = new TreeMap<>();
+        Map<String, Long> stalenessMillis = new TreeMap<>();
         long ageLimit = Long.MAX_VALUE;
         for (Cell cell : cells.map().cells()) {
             CellLink node = cells.nearest(cell);
@@ -88,7 +88,7 @@ final class GatewayView implements ServerView {
                 CellNodeStatus status = node.nodeState().status();
                 asOfMicros.put(cell.name(), status.getAsOfMicros());
                 behind.addAll(status.getBehindList());
-                status.getLagMillisMap().forEach((region, lag) -> lagMillis.merge(region, lag, Math::max));
+                status.getLagMillisMap().forEach((region, lag) -> stalenessMillis.merge(region, lag, Math::max));
                 ageLimit = Math.min(ageLimit, status.getTapAgeLimitMillis());
             }
         }
@@ -98,7 +98,7 @@ final class GatewayView implements ServerView {
         cells.map().cells().stream()
                 .flatMap(cell -> Stream.ofNullable(asOfMicros.get(cell.name())))
                 .min(Long::compare)
-                .ifPresent(now -> freshness = new Freshness(guaranteedAsOf(now), behind, lagMillis));
+                .ifPresent(now -> freshness = new Freshness(guaranteedAsOf(now), behind, stalenessMillis));
     }
 
     /**

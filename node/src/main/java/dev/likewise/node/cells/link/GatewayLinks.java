@@ -558,7 +558,7 @@ public final class GatewayLinks implements Feature, CountWatch {
                     .setTapAgeLimitMillis(view.tapAgeLimitMillis())
                     .setAsOfMicros(ChronoUnit.MICROS.between(Instant.EPOCH, asOfOfPushes(freshness.asOf())))
                     .addAllBehind(freshness.behind())
-                    .putAllLagMillis(freshness.lagMillis())
+                    .putAllLagMillis(freshness.stalenessMillis())
                     .putAllSharedSettings(settings.values());
             rereadSettings.run();
             MemberTable members = view.members();

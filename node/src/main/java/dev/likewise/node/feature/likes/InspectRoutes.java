@@ -55,7 +55,7 @@ final class InspectRoutes {
             @JsonInclude(NON_ABSENT) Optional<Map<String, RegionCounts>> regions,
             @JsonInclude(NON_DEFAULT) int baseCount,
             Map<String, String> applied,
-            Map<String, Long> lagMillis,
+            Map<String, Long> stalenessMillis,
             @JsonInclude(NON_EMPTY) String clusterId,
             @JsonInclude(NON_DEFAULT) boolean joining) {}
 
@@ -94,11 +94,11 @@ final class InspectRoutes {
         services.credentials().requireScope(request, SCOPE);
         String viewer = request.caller().user();
         // Read the lag and the positions first. Otherwise they could cover taps that the counter entries lack.
-        Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
-        shared.reader().respondCold(responder, reader -> Response.json(readVector(reader, post, viewer, lagMillis)));
+        Map<String, Long> stalenessMillis = new TreeMap<>(view.freshness().stalenessMillis());
+        shared.reader().respondCold(responder, reader -> Response.json(readVector(reader, post, viewer, stalenessMillis)));
     }
 
-    private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> lagMillis) {
+    private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> stalenessMillis) {
         boolean joining = view.isJoining();
         Map<String, String> applied = view.applied(post, reader.reads());
         boolean hidden = Visibility.isHidden(reader, post, viewer);
@@ -111,7 +111,7 @@ final class InspectRoutes {
                 entries.map(this::byRegion),
                 hidden ? 0 : reader.register(RegisterKey.base(post.id())).weight(),
                 applied,
-                lagMillis,
+                stalenessMillis,
                 view.clusterId(),
                 joining);
     }

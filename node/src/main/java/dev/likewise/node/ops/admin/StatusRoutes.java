@@ -123,7 +123,7 @@ public final class StatusRoutes implements Feature {
                 view.placement().spread(),
                 freshness.asOf(),
                 List.copyOf(freshness.behind()),
-                new TreeMap<>(freshness.lagMillis()),
+                new TreeMap<>(freshness.stalenessMillis()),
                 new NodeStatus.Links(links("up"), links("down"), links("rejected")),
                 new NodeStatus.MemberList(
                         view.members().active().size(), view.members().retired().size()),

@@ -113,7 +113,7 @@ final class ShardViews {
                         .put(replica, receivedUntil);
             }
         }
-        Map<String, Long> lagMillis = new TreeMap<>();
+        Map<String, Long> stalenessMillis = new TreeMap<>();
         SortedSet<String> behind = new TreeSet<>();
         regions.forEach((region, nodes) -> {
             boolean own = region.equals(self.region());
@@ -131,10 +131,10 @@ final class ShardViews {
                 behind.add(region);
             }
             if (!own || lag > BEHIND_MILLIS) {
-                lagMillis.put(region, lag);
+                stalenessMillis.put(region, lag);
             }
         });
-        return new Freshness(Instant.EPOCH.plus(asOf.micros(), ChronoUnit.MICROS), behind, lagMillis);
+        return new Freshness(Instant.EPOCH.plus(asOf.micros(), ChronoUnit.MICROS), behind, stalenessMillis);
     }
 
     /**

@@ -187,7 +187,7 @@ public class CachingTest {
                                 "replicas",
                                 Map.of("us/us-1/0aa", Map.of("likes", 1L, "unlikes", 0L, "retired", false)))));
         assertThat((Map<?, ?>) vector.get("applied")).hasSize(1);
-        assertThat(vector).containsEntry("lag_ms", Map.of("eu", 40L));
+        assertThat(vector).containsEntry("staleness_ms", Map.of("eu", 40L));
     }
 
     @Test

@@ -86,7 +86,7 @@ class AdminPortTest {
                 .containsEntry("shards", 4L)
                 .containsEntry("spread", 1L)
                 .containsEntry("as_of", "2026-01-31T09:30:00.120Z")
-                .containsEntry("lag_ms", Map.of("eu", 40L))
+                .containsEntry("staleness_ms", Map.of("eu", 40L))
                 .containsEntry("peers", Map.of("up", 1L, "down", 0L, "rejected", 0L))
                 .containsEntry("members", Map.of("active", 2L, "retired", 0L))
                 .containsEntry("unsent_deltas", 6L)

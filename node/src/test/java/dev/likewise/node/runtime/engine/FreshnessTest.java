@@ -36,8 +36,8 @@ class FreshnessTest {
 
         assertThat(freshness.asOf()).isEqualTo(instant(ago(500)));
         assertThat(freshness.behind()).isEmpty();
-        assertThat(freshness.lagMillis().get("us")).isBetween(500L, 5_000L);
-        assertThat(freshness.lagMillis()).containsOnlyKeys("ap", "us");
+        assertThat(freshness.stalenessMillis().get("us")).isBetween(500L, 5_000L);
+        assertThat(freshness.stalenessMillis()).containsOnlyKeys("ap", "us");
     }
 
     @Test
@@ -87,7 +87,7 @@ class FreshnessTest {
         publish(Map.of(US, ago(100), US2, ago(60_000)), US, progress(VersionVector.EMPTY, false));
         Freshness freshness = freshness(US, US2);
         assertThat(freshness.behind()).isEmpty();
-        assertThat(freshness.lagMillis().get("us")).isBetween(100L, 5_000L);
+        assertThat(freshness.stalenessMillis().get("us")).isBetween(100L, 5_000L);
         assertThat(freshness.asOf()).isEqualTo(instant(ago(60_000)));
     }
 
@@ -114,7 +114,7 @@ class FreshnessTest {
     void localRegionIsBehindWhileLiveSiblingLags() {
         publish(Map.of(SIBLING, ago(6_000)), SIBLING, progress(VersionVector.EMPTY, true));
         assertThat(freshness(SIBLING).behind()).containsExactly("eu");
-        assertThat(freshness(SIBLING).lagMillis()).containsOnlyKeys("eu");
+        assertThat(freshness(SIBLING).stalenessMillis()).containsOnlyKeys("eu");
     }
 
     @Test
@@ -122,7 +122,7 @@ class FreshnessTest {
         publish(Map.of(SIBLING, ago(6_000)), SIBLING, progress(VersionVector.EMPTY, false));
         Freshness freshness = freshness(SIBLING);
         assertThat(freshness.behind()).isEmpty();
-        assertThat(freshness.lagMillis()).isEmpty();
+        assertThat(freshness.stalenessMillis()).isEmpty();
         assertThat(freshness.asOf()).isEqualTo(instant(ago(6_000)));
     }
 

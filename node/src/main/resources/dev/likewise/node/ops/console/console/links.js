@@ -23,7 +23,7 @@ function direction(of, from, to) {
     delay: Math.max(...nodeLinks.map((each) => each.delay)),
     loss: Math.max(...nodeLinks.map((each) => each.loss)),
     rate: nodeLinks.reduce((sum, each) => sum + each.rate, 0),
-    age: Math.min(...nodesOf(to).map((name) => of[name]?.vector?.lag_ms[from] ?? 0)),
+    age: Math.min(...nodesOf(to).map((name) => of[name]?.vector?.staleness_ms[from] ?? 0)),
     up: nodeLinks.some((each) => each.up),
     since: model.partitions.get(from + ">" + to),
   };
@@ -105,7 +105,7 @@ export function partitionedNodes(now) {
 }
 
 /** Returns the largest age of the data that one region has from another, in ms. */
-export const largestLag = (now) => Math.max(0, ...model.regions.flatMap((region) => Object.values(now.of[region].vector?.lag_ms ?? {})));
+export const largestLag = (now) => Math.max(0, ...model.regions.flatMap((region) => Object.values(now.of[region].vector?.staleness_ms ?? {})));
 
 /** Whether a partition keeps likes from being exchanged, or has healed so recently that they are still on their way. */
 export const isDivided = (now) => model.partitions.size > 0 || partitionedNodes(now).length > 0 || model.healed?.converged === false;

@@ -140,6 +140,6 @@ function trackPartitions(wasWatching) {
 function trackConvergence() {
   const { healed, live } = model;
   if (!healed || healed.converged) return;
-  const hasCaughtUp = ({ vector, at }) => vector && Object.values(vector.lag_ms).every((ms) => at - ms > healed.at);
+  const hasCaughtUp = ({ vector, at }) => vector && Object.values(vector.staleness_ms).every((ms) => at - ms > healed.at);
   healed.converged = convergence(snapshot()).same || allNodes().every((name) => hasCaughtUp(live[name]));
 }

@@ -67,7 +67,7 @@ function summarizeConnected(now) {
 
 /** Describes the state from the data of one node only. */
 function summarizeRegion(now, region) {
-  const { count, lag_ms: lags } = now.of[region].vector ?? { count: 0, lag_ms: {} };
+  const { count, staleness_ms: lags } = now.of[region].vector ?? { count: 0, staleness_ms: {} };
   const stale = Object.entries(lags).filter(([, ms]) => ms > LAG_MS_MAX).map(([other, ms]) => `${other} for ${duration(ms)}`);
   const freshness = stale.length ? `has had no news from ${list(stale)}` : "its data is up to date";
   return [stale.length ? "warning" : "healthy", `As seen by ${region}`, `${region} counts ${plural(count, "like")}, and ${freshness}. Choose all regions in the Counters tab to see the others.`];

@@ -4,7 +4,7 @@
 
   <groupId>dev.likewise</groupId>
   <artifactId>likewise</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-rc.1</version>
   <packaging>pom</packaging>
 
   <name>Likewise</name>

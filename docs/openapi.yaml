@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: Likewise
-  version: "1"
+  version: 1.0.0-rc.1
   summary: An active-active, multi-region like counter that stays exact across network partitions.
   description: |
     Like posts, read counts and follow changes in any region. Every node and gateway accepts writes, and all regions

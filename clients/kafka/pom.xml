@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.likewise</groupId>
     <artifactId>likewise</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

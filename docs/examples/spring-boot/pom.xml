@@ -23,7 +23,7 @@
     <dependency>
       <groupId>dev.likewise</groupId>
       <artifactId>likewise-client</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>1.0.0-rc.1</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -13,7 +13,7 @@
   <description>The commands, and the executable jar.</description>
 
   <properties>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.59.16</aws.version>
     <!-- The RocksDB library to unpack for this machine. See the profiles at the end. -->
     <rocksdb.library>none</rocksdb.library>
   </properties>

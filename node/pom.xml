@@ -170,7 +170,7 @@
     <dependency>
       <groupId>org.jctools</groupId>
       <artifactId>jctools-core-jdk11</artifactId>
-      <version>4.0.6</version>
+      <version>4.0.7</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
@@ -212,7 +212,7 @@
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-redis</artifactId>
-      <version>4.2.0</version>
+      <version>4.2.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

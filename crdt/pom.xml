@@ -15,6 +15,8 @@
   <properties>
     <!-- Quick builds also make the test jar, because other modules compile against it. -->
     <maven.test.skip>false</maven.test.skip>
+    <maven.source.skip>false</maven.source.skip>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
   <dependencies>

@@ -257,6 +257,14 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
       <!-- Nodes serve these documents. Their only copy is in docs. -->
       <resource>
         <directory>../docs</directory>

@@ -13,6 +13,11 @@
   <name>Likewise client</name>
   <description>The Java client: nearest-region routing, failover, safe retries and read-your-writes.</description>
 
+  <properties>
+    <maven.source.skip>false</maven.source.skip>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.likewise</groupId>
@@ -114,7 +119,6 @@
         <plugins>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -123,13 +127,6 @@
                 </goals>
               </execution>
             </executions>
-            <configuration>
-              <!-- The group `missing` would demand an @param and an @return that repeat the summary. -->
-              <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
-              <quiet>true</quiet>
-              <detectOfflineLinks>false</detectOfflineLinks>
-            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -13,6 +13,11 @@
   <name>Likewise Testcontainers module</name>
   <description>Runs a node, or several regions with network partitions, in an application's tests.</description>
 
+  <properties>
+    <maven.source.skip>false</maven.source.skip>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
+
   <!-- Its tests are in simulations, with the others that need the image. -->
   <dependencies>
     <dependency>

@@ -10,6 +10,8 @@ trap 'rm -rf --one-file-system "$scratch"' EXIT
 debootstrap --variant=minbase ${2:+"--include=$2"} bookworm "$scratch/root" "$mirror" >"$scratch/log" 2>&1 \
     || { tail -n 20 "$scratch/log" >&2; exit 1; }
 rm -rf "$scratch"/root/var/cache/apt "$scratch"/root/var/lib/apt/lists/* "$scratch"/root/usr/share/{man,locale}/*
+# These files describe the build machine: its name, its name servers, its mirror and the directory above.
+rm -f "$scratch"/root/etc/{hostname,resolv.conf,apt/sources.list} "$scratch"/root/var/log/bootstrap.log
 find "$scratch/root/usr/share/doc" -type f ! -name copyright -delete
 tar -C "$scratch/root" -c . | docker import --change 'CMD ["bash"]' - "$tag" >/dev/null
 echo "$tag: Debian bookworm"

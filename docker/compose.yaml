@@ -196,7 +196,7 @@ services:
     networks: [kafka]
     restart: unless-stopped
 
-  # A Connect worker and a Streams instance, from `packaging/build kafka`. They read all regions' likes from us.
+  # A Connect worker and a Streams instance, as Maven builds them. They read all regions' likes from us.
   streams:
     profiles: [kafka]
     image: ${JAVA_IMAGE:-eclipse-temurin:21-jre}

@@ -155,7 +155,7 @@ start_docker() {
     return 1
 }
 
-# build_packages KIND…: starts the container engine, and builds packages in target/dist. The image is likewise:ci.
+# build_packages [KIND…]: starts the container engine, and builds packages in target/dist. The image is likewise:ci.
 build_packages() {
     install curl curl
     install zip zip

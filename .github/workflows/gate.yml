@@ -5,12 +5,13 @@ on:
     branches: [main]
   pull_request:
   merge_group:
+  workflow_call:
 
 permissions:
   contents: read
 
 concurrency:
-  group: gate-${{ github.event.pull_request.number || github.sha }}
+  group: gate-${{ github.workflow }}-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: true
 
 jobs:

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.likewise</groupId>
     <artifactId>likewise</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
   </parent>
 
   <artifactId>likewise-cli</artifactId>
@@ -13,7 +13,7 @@
   <description>The commands, and the executable jar.</description>
 
   <properties>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.59.16</aws.version>
     <!-- The RocksDB library to unpack for this machine. See the profiles at the end. -->
     <rocksdb.library>none</rocksdb.library>
   </properties>

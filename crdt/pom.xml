@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.likewise</groupId>
     <artifactId>likewise</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
   </parent>
 
   <artifactId>likewise-crdt</artifactId>
@@ -15,6 +15,8 @@
   <properties>
     <!-- Quick builds also make the test jar, because other modules compile against it. -->
     <maven.test.skip>false</maven.test.skip>
+    <maven.source.skip>false</maven.source.skip>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
   <dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.likewise</groupId>
     <artifactId>likewise</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
   </parent>
 
   <artifactId>likewise-node</artifactId>
@@ -170,7 +170,7 @@
     <dependency>
       <groupId>org.jctools</groupId>
       <artifactId>jctools-core-jdk11</artifactId>
-      <version>4.0.6</version>
+      <version>4.0.7</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
@@ -212,7 +212,7 @@
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-redis</artifactId>
-      <version>4.2.0</version>
+      <version>4.2.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -256,6 +256,14 @@
     <resources>
       <resource>
         <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
       </resource>
       <!-- Nodes serve these documents. Their only copy is in docs. -->
       <resource>

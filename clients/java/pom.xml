@@ -5,13 +5,18 @@
   <parent>
     <groupId>dev.likewise</groupId>
     <artifactId>likewise</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>likewise-client</artifactId>
   <name>Likewise client</name>
   <description>The Java client: nearest-region routing, failover, safe retries and read-your-writes.</description>
+
+  <properties>
+    <maven.source.skip>false</maven.source.skip>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -119,7 +124,6 @@
         <plugins>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -128,13 +132,6 @@
                 </goals>
               </execution>
             </executions>
-            <configuration>
-              <!-- The group `missing` would demand an @param and an @return that repeat the summary. -->
-              <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
-              <quiet>true</quiet>
-              <detectOfflineLinks>false</detectOfflineLinks>
-            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -5,13 +5,18 @@
   <parent>
     <groupId>dev.likewise</groupId>
     <artifactId>likewise</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc.1</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>likewise-testcontainers</artifactId>
   <name>Likewise Testcontainers module</name>
   <description>Runs a node, or several regions with network partitions, in an application's tests.</description>
+
+  <properties>
+    <maven.source.skip>false</maven.source.skip>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
 
   <!-- Its tests are in simulations, with the others that need the image. -->
   <dependencies>

@@ -156,6 +156,7 @@ start_docker() {
 }
 
 # build_packages [KIND…]: starts the container engine, and builds packages in target/dist. The image is likewise:ci.
+# shellcheck disable=SC2120
 build_packages() {
     install curl curl
     install zip zip

@@ -46,8 +46,8 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
 
     static final Protocol NO_OP = read("no-op", "/v1/ping", "");
     /** Each request comes from another address, so that no rate limit applies. */
-    static final Protocol NO_OP_TLS =
-            https(NO_OP.name, like -> "GET /v1/ping", "", (out, tap) -> ByteBufUtil.writeAscii(out, forwardedFor() + "\r\n"));
+    static final Protocol NO_OP_TLS = https(
+            NO_OP.name, like -> "GET /v1/ping", "", (out, tap) -> ByteBufUtil.writeAscii(out, forwardedFor() + "\r\n"));
 
     static final Protocol PAGE = read("page", FEED, AS_USER);
     static final Protocol HTTP = taps(

@@ -55,7 +55,8 @@ class SoakTest {
             List<String> settings = new ArrayList<>(List.of(provider.settings()));
             LenientSettings.NODE.forEach((name, value) -> settings.add(name + "=" + value));
             settings.addAll(List.of("memory-budget=128MiB", "rate-new-posts=0"));
-            Nodes nodes = testbed.nodes("", new Nodes.Topology(1, 2, true, settings)).get(0);
+            Nodes nodes =
+                    testbed.nodes("", new Nodes.Topology(1, 2, true, settings)).get(0);
             Traffic traffic = sessions().signedIn(provider.newUsers(IdentityProvider.ES256));
             Load load = nodes.load(Protocol.signedIn(IdentityProvider.ES256), traffic, CONNECTIONS)
                     .withRate(TAPS_PER_SECOND);

@@ -155,7 +155,9 @@ public final class FetchedValues implements Reads {
         return oldestPartMicros >= before.asOfTimestamp().micros()
                 ? before
                 : new Freshness(
-                        Instant.EPOCH.plus(oldestPartMicros, ChronoUnit.MICROS), before.behind(), before.stalenessMillis());
+                        Instant.EPOCH.plus(oldestPartMicros, ChronoUnit.MICROS),
+                        before.behind(),
+                        before.stalenessMillis());
     }
 
     @Override

@@ -95,10 +95,12 @@ final class InspectRoutes {
         String viewer = request.caller().user();
         // Read the lag and the positions first. Otherwise they could cover taps that the counter entries lack.
         Map<String, Long> stalenessMillis = new TreeMap<>(view.freshness().stalenessMillis());
-        shared.reader().respondCold(responder, reader -> Response.json(readVector(reader, post, viewer, stalenessMillis)));
+        shared.reader()
+                .respondCold(responder, reader -> Response.json(readVector(reader, post, viewer, stalenessMillis)));
     }
 
-    private VectorView readVector(RegisterReader reader, Subject post, String viewer, Map<String, Long> stalenessMillis) {
+    private VectorView readVector(
+            RegisterReader reader, Subject post, String viewer, Map<String, Long> stalenessMillis) {
         boolean joining = view.isJoining();
         Map<String, String> applied = view.applied(post, reader.reads());
         boolean hidden = Visibility.isHidden(reader, post, viewer);

@@ -40,7 +40,9 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
         MetricWriter.Metric staleness = out.gauge(
                 "likewise_view_staleness_seconds",
                 "Age of the latest point in time up to which this node has all writes of a region.");
-        engine.freshness().stalenessMillis().forEach((region, millis) -> staleness.is(millis / 1_000.0, "region", region));
+        engine.freshness()
+                .stalenessMillis()
+                .forEach((region, millis) -> staleness.is(millis / 1_000.0, "region", region));
         out.gauge(
                         "likewise_anti_entropy_interval_seconds",
                         "Interval between comparisons of a shard, as set by anti-entropy-interval.")

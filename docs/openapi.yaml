@@ -5829,7 +5829,7 @@ components:
           type: boolean
     Peer:
       type: object
-      required: [replica, region, address, state, reason, dialed, lag_deltas, lag_seconds, round_trip_us, clock_offset_us, bytes_in, bytes_out]
+      required: [replica, region, address, state, reason, version, protocol, dialed, lag_deltas, lag_seconds, round_trip_us, clock_offset_us, bytes_in, bytes_out]
       properties:
         replica:
           description: The peer's replica id, or its address while the id is unknown.
@@ -5843,6 +5843,12 @@ components:
           enum: [up, down, rejected]
         reason:
           type: string
+        version:
+          description: The peer's release; empty unless the link is up.
+          type: string
+        protocol:
+          description: The negotiated protocol version; 0 unless the link is up.
+          type: integer
         dialed:
           type: boolean
         lag_deltas:

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "peers",
         description = "Shows a node's links: state, the peer's lag in deltas and seconds, round trip, clock"
-                + " offset, and bytes since the link came up.",
+                + " offset, bytes since the link came up, the peer's version, and the negotiated protocol.",
         footer = {
             "",
             "Examples:",
@@ -47,7 +47,8 @@ public final class PeersCommand extends ClientCommand {
     }
 
     private static Table table(List<Peer> peers) {
-        Table table = new Table("PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT");
+        Table table = new Table(
+                "PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT", "VERSION", "PROTOCOL");
         peers.forEach(peer -> table.row(
                 peer.replica(),
                 state(peer),
@@ -56,7 +57,9 @@ public final class PeersCommand extends ClientCommand {
                 peer.roundTripUs() < 0 ? "?" : millis("%.1f ms", peer.roundTripUs()),
                 peer.roundTripUs() < 0 ? "?" : millis("%+.1f ms", peer.clockOffsetUs()),
                 Text.bytes(peer.bytesIn()),
-                Text.bytes(peer.bytesOut())));
+                Text.bytes(peer.bytesOut()),
+                peer.isUp() ? peer.version() : "?",
+                peer.isUp() ? peer.protocol() : "?"));
         return table;
     }
 

@@ -24,7 +24,7 @@ class RetireCommandTest {
     private static final String PEERS = """
             {"peers":[{"replica":"eu/eu-1/0b","region":"eu","address":"h1:9080",
               "state":"down","reason":"nothing received for 5000 ms",
-              "lag_deltas":7,"lag_seconds":1.5,"round_trip_us":-1,"clock_offset_us":0,"bytes_in":0,"bytes_out":0}]}
+              "version":"","protocol":0,"lag_deltas":7,"lag_seconds":1.5,"round_trip_us":-1,"clock_offset_us":0,"bytes_in":0,"bytes_out":0}]}
             """;
 
     private final FakeNode us = new FakeNode("us");

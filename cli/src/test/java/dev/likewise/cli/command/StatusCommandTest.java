@@ -26,9 +26,10 @@ public class StatusCommandTest {
     private static final String PEERS = """
             {"peers":[
               {"replica":"eu/eu-1/0b","region":"eu","address":"h1:9080","state":"up","reason":"","dialed":true,"lag_deltas":0,
-               "lag_seconds":0.0,"round_trip_us":812,"clock_offset_us":-1500,"bytes_in":2048,"bytes_out":512},
+               "lag_seconds":0.0,"round_trip_us":812,"clock_offset_us":-1500,"bytes_in":2048,"bytes_out":512,
+               "version":"1.1.0","protocol":2,"a_field_of_a_newer_version":{}},
               {"replica":"h3:9080","region":"","address":"h3:9080","state":"down","reason":"connection refused","dialed":true,
-               "lag_deltas":7,"lag_seconds":6.25,"round_trip_us":-1,"clock_offset_us":0,"bytes_in":0,"bytes_out":0}]}
+               "version":"","protocol":0,"lag_deltas":7,"lag_seconds":6.25,"round_trip_us":-1,"clock_offset_us":0,"bytes_in":0,"bytes_out":0}]}
             """;
     private static final String MEMBERS = """
             {"members":[
@@ -343,9 +344,9 @@ public class StatusCommandTest {
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
                 .containsExactly(
-                        "PEER        STATE                     DELTAS BEHIND  SECONDS  ROUND TRIP  CLOCK    IN       OUT",
-                        "eu/eu-1/0b  up                        0              0.0      0.8 ms      -1.5 ms  2.0 KiB  512 bytes",
-                        "h3:9080     down: connection refused  ?              ?        ?           ?        0 bytes  0 bytes");
+                        "PEER        STATE                     DELTAS BEHIND  SECONDS  ROUND TRIP  CLOCK    IN       OUT        VERSION  PROTOCOL",
+                        "eu/eu-1/0b  up                        0              0.0      0.8 ms      -1.5 ms  2.0 KiB  512 bytes  1.1.0    2",
+                        "h3:9080     down: connection refused  ?              ?        ?           ?        0 bytes  0 bytes    ?        ?");
     }
 
     @Test

@@ -182,6 +182,8 @@ public final class Admin {
      *
      * @param replica the peer's id, or its address while that is unknown
      * @param reason why the link is not up
+     * @param version the peer's release; empty unless the link is up
+     * @param protocol the negotiated protocol version; 0 unless the link is up
      * @param roundTripUs negative while it is unknown
      * @param clockOffsetUs the peer's clock minus this node's
      */
@@ -191,6 +193,8 @@ public final class Admin {
             String address,
             LinkState state,
             String reason,
+            String version,
+            int protocol,
             long lagDeltas,
             double lagSeconds,
             long roundTripUs,

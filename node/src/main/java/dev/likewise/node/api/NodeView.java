@@ -128,6 +128,8 @@ public interface NodeView extends ServerView {
      * @param address the address that was dialed, or that the peer connected from
      * @param state {@code up}, {@code down} or {@code rejected}
      * @param reason why the link is not up; otherwise empty
+     * @param version the peer's release; empty unless the link is up
+     * @param protocol the negotiated protocol version; 0 unless the link is up
      * @param dialed whether this side opened the connection
      * @param lagDeltas this node's deltas that the peer has not acknowledged, over all shards
      * @param lagSeconds the age of the oldest of these deltas, or 0 if there is none
@@ -142,6 +144,8 @@ public interface NodeView extends ServerView {
             String address,
             String state,
             String reason,
+            String version,
+            int protocol,
             boolean dialed,
             long lagDeltas,
             double lagSeconds,

@@ -10,6 +10,7 @@ import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.wire.Build;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -161,9 +162,10 @@ public final class NodeConfig {
     }
 
     /** Returns the settings of the links to other nodes. Redialing backs off up to the heartbeat interval. */
-    public GossipSettings gossip() {
+    public GossipSettings gossip(Build build) {
         ReplicationSettings links = settings.replication();
         return new GossipSettings(
+                build,
                 cluster(),
                 placement(),
                 SharedSettings.ofHandshake(settings).values(),

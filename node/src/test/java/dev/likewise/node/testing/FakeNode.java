@@ -493,7 +493,22 @@ public final class FakeNode implements Writes, Reads, IdempotencyRecords, Siblin
     @Override
     public List<PeerStatus> peers() {
         return List.of(new PeerStatus(
-                OTHER.toString(), "eu", "127.0.0.1:9081", "up", "", true, 3, 0.25, 410, -20, 1_000, 2_000, 30, 40));
+                OTHER.toString(),
+                "eu",
+                "127.0.0.1:9081",
+                "up",
+                "",
+                "1.0.0",
+                1,
+                true,
+                3,
+                0.25,
+                410,
+                -20,
+                1_000,
+                2_000,
+                30,
+                40));
     }
 
     @Override

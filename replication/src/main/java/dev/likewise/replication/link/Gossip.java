@@ -19,6 +19,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
 import java.util.ArrayList;
@@ -172,8 +173,11 @@ public final class Gossip {
     private void routeEstablished(Now now, Link link, Frame frame) {
         if (frame.hasReport()) {
             report(now, link, frame.getReport());
+        } else if (frame.getKindCase() == Frame.KindCase.KIND_NOT_SET) {
+            // Ignoring it would hide that the peer waits for its effect.
+            throw new IllegalArgumentException("a frame that is not part of protocol " + link.protocol
+                    + "; this is a bug in version " + link.peerVersion + ", so roll that node back");
         } else {
-            // An unknown frame type comes from a newer version, and the region ignores it.
             Frames.forShard(frame, link.peer())
                     .ifPresentOrElse(
                             routed -> deliver(now, link, routed.shard(), routed.message()),
@@ -209,6 +213,9 @@ public final class Gossip {
         // This throws if the report is malformed, so it comes before any other change.
         link.applyReport(now, hello.getReport());
         link.isPeerDamaged = hello.getDamaged();
+        Build build = Handshake.buildOf(hello);
+        link.protocol = settings.build().negotiate(build).orElseThrow();
+        link.peerVersion = build.version();
         Party peer = link.party(ReplicaId.parse(hello.getReplica()));
         MemberHandshake.Judgment judgment =
                 new MemberHandshake(links, succession).check(own(), peer, hello, link, now.ticks());

@@ -1,6 +1,7 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.replication.wire.Build;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 /**
  * The settings of a node's links.
  *
+ * @param build this node's software; both sides of a link must have a protocol version in common
  * @param cluster the cluster's name; both sides of a link must agree
  * @param placement shards and spread; both sides must agree
  * @param declarations further settings by name, such as relations; if both sides have one, they must agree
@@ -19,6 +21,7 @@ import java.util.TreeMap;
  * @param redialMaxMillis the maximum backoff
  */
 public record GossipSettings(
+        Build build,
         String cluster,
         ShardPlacement placement,
         SortedMap<String, String> declarations,

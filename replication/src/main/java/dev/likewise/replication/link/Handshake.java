@@ -5,14 +5,12 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RejectionFrame;
+import dev.likewise.replication.wire.Build;
 import java.util.Map;
 import java.util.Optional;
 
 /** Checks the Hello of a peer. */
 final class Handshake {
-    /** The version of the protocol that this code speaks. */
-    static final int PROTOCOL = 1;
-
     /** Why a Hello is rejected: a code for the peer, and a message for the operators of both sides. */
     record Rejected(RejectionFrame.Code code, String reason) {}
 
@@ -36,10 +34,8 @@ final class Handshake {
      * @throws IllegalArgumentException if the Hello cannot be read
      */
     Optional<Rejected> check(HelloFrame hello) {
-        if (hello.getProtocol() != PROTOCOL) {
-            return rejected(
-                    RejectionFrame.Code.PROTOCOL,
-                    "protocol " + hello.getProtocol() + " (expected: " + PROTOCOL + "); update the older node");
+        if (settings.build().negotiate(buildOf(hello)).isEmpty()) {
+            return rejected(RejectionFrame.Code.PROTOCOL, settings.build().mismatch(buildOf(hello)));
         }
         if (!hello.getCluster().equals(settings.cluster())) {
             return rejected(
@@ -71,6 +67,10 @@ final class Handshake {
             }
         }
         return Optional.empty();
+    }
+
+    static Build buildOf(HelloFrame hello) {
+        return new Build(Gossip.oneLine(hello.getVersion()), hello.getMinProtocol(), hello.getProtocol());
     }
 
     /** Rejects a node of another cluster with the same name. */

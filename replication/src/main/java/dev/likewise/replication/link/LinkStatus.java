@@ -14,6 +14,8 @@ import java.util.List;
  * @param up whether the link is up
  * @param rejected whether the link is down because either side rejected it
  * @param reason why the link is down; empty if it is up
+ * @param version the peer's release; empty if the link is down
+ * @param protocol the negotiated protocol version; 0 if the link is down
  * @param dialed whether this side dialed
  * @param link the driver's id of the link; −1 if there is none
  * @param roundTripMicros the shortest recent round trip; −1 if there is none
@@ -26,6 +28,8 @@ public record LinkStatus(
         boolean up,
         boolean rejected,
         String reason,
+        String version,
+        int protocol,
         boolean dialed,
         long link,
         long roundTripMicros,
@@ -45,6 +49,8 @@ public record LinkStatus(
                 true,
                 false,
                 "",
+                link.peerVersion,
+                link.protocol,
                 link.dialed,
                 link.id,
                 link.pings.roundTripMicros(),
@@ -57,7 +63,7 @@ public record LinkStatus(
                 ? nameOf(target.address, table)
                 : target.peer().toString();
         return new LinkStatus(
-                name, target.address, false, target.isRejected(), target.reason(), true, -1, -1, 0, List.of());
+                name, target.address, false, target.isRejected(), target.reason(), "", 0, true, -1, -1, 0, List.of());
     }
 
     /** Returns the id of the only active member with this address, or else the address. Names inbound-only peers. */

@@ -94,6 +94,11 @@ final class Links {
 
         boolean isPeerDamaged;
 
+        /** The negotiated protocol version; 0 before the peer's Hello. */
+        int protocol;
+
+        String peerVersion = "";
+
         private final Reports.Writer reports = new Reports.Writer();
         private ReplicaId peer;
         private ClusterId announcedCluster = ClusterId.NONE;
@@ -134,7 +139,9 @@ final class Links {
         Frame hello(Now now, GossipSettings settings, Party own, long run, boolean replaces, ReportedState known) {
             return Frame.newBuilder()
                     .setHello(HelloFrame.newBuilder()
-                            .setProtocol(Handshake.PROTOCOL)
+                            .setProtocol(settings.build().maxProtocol())
+                            .setMinProtocol(settings.build().minProtocol())
+                            .setVersion(settings.build().version())
                             .setCluster(settings.cluster())
                             .setShards(settings.placement().shards())
                             .setSpread(settings.placement().spread())

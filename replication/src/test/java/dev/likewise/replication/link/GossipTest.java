@@ -21,6 +21,7 @@ import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
 import java.util.List;
@@ -213,9 +214,35 @@ class GossipTest {
     void protocolMismatchIsReportedFirst() {
         connect();
         receive(Frame.newBuilder()
-                .setHello(helloOf(B).setProtocol(2).setReplica("a later form of id"))
+                .setHello(helloOf(B)
+                        .setMinProtocol(98)
+                        .setProtocol(99)
+                        .setVersion("9.0")
+                        .setReplica("a later form of id"))
                 .build());
         assertThat(rejected()).isEqualTo(RejectionFrame.Code.PROTOCOL);
+        assertThat(a.driver.notes)
+                .extracting(LinkDriver.LinkEvent::detail)
+                .containsExactly(
+                        "no common protocol between " + Build.current("test") + " and version 9.0 (protocol 98 to"
+                                + " 99); upgrade test one minor release at a time, or roll back 9.0");
+    }
+
+    @Test
+    void linkToANewerPeerUsesTheNewestVersionOfThisNode() {
+        connect();
+        receive(Frame.newBuilder()
+                .setHello(helloOf(B)
+                        .setMinProtocol(1)
+                        .setProtocol(99)
+                        .setVersion("9.0\n")
+                        .setReport(report(1)))
+                .build());
+
+        assertThat(a.gossip.status()).singleElement().satisfies(link -> {
+            assertThat(link.protocol()).isEqualTo(Build.current("").maxProtocol());
+            assertThat(link.version()).isEqualTo("9.0 ");
+        });
     }
 
     @Test
@@ -278,12 +305,12 @@ class GossipTest {
     }
 
     @Test
-    void unknownFrameTypeIsIgnored() {
+    void unknownFrameTypeEndsTheLink() {
         establish(B);
         a.driver.clear();
         receive(Frame.getDefaultInstance());
-        assertThat(a.driver.closed).isEmpty();
-        assertThat(a.driver.written).isEmpty();
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
+        assertThat(a.driver.lastWritten().getRejection().getReason()).contains("not part of protocol 1");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.replication.wire.Build;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,15 @@ class PeerDialerTest {
 
     private static PeerDialer dialer(double jitter, long minMillis, long maxMillis, String... peers) {
         GossipSettings settings = new GossipSettings(
-                "likes", new ShardPlacement(1, 1), new TreeMap<>(), List.of(peers), 1_000, 5_000, minMillis, maxMillis);
+                Build.current("test"),
+                "likes",
+                new ShardPlacement(1, 1),
+                new TreeMap<>(),
+                List.of(peers),
+                1_000,
+                5_000,
+                minMillis,
+                maxMillis);
         return new PeerDialer(settings, new RandomGenerator() {
             @Override
             public long nextLong() {

@@ -10,6 +10,7 @@ import dev.likewise.replication.region.FakeHost;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.wire.Build;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,15 @@ final class TestNode {
             views.add(view(shard, VersionVector.EMPTY));
         }
         GossipSettings settings = new GossipSettings(
-                cluster, new ShardPlacement(shards, 1), new TreeMap<>(), peers, 1_000, 5_000, 100, 5_000);
+                Build.current("test"),
+                cluster,
+                new ShardPlacement(shards, 1),
+                new TreeMap<>(),
+                peers,
+                1_000,
+                5_000,
+                100,
+                5_000);
         ClusterMember addresses = new ClusterMember(0, List.of(id.region() + ":7"), List.of(), false, cell);
         // Half the jitter: pauses are three quarters of the full ones.
         gossip = new Gossip(

@@ -19,6 +19,27 @@ import java.util.function.Consumer;
 
 /** Mutations of how a node recognizes its cluster, gives up its store, and returns. */
 enum BootstrapMutation implements Mutation {
+    /** A node speaks its newest protocol version with every peer. */
+    PEER_PROTOCOL_IGNORED(Detector.seeds()) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            return withHello(frame, hello -> hello.setProtocol(at.build.maxProtocol()));
+        }
+    },
+    /** A node links with a peer that has dropped all of its protocol versions. */
+    MIN_PROTOCOL_IGNORED(Detector.scenario("upgrade-skips-a-release")) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            return withHello(frame, HelloFrame.Builder::clearMinProtocol);
+        }
+    },
+    /** A node demands its newest protocol version. */
+    PROTOCOL_MUST_MATCH(Detector.seeds()) {
+        @Override
+        public Frame sent(Frame frame, Gossip gossip) {
+            return withHello(frame, hello -> hello.setMinProtocol(hello.getProtocol()));
+        }
+    },
     /** A node trusts every peer that has its cluster's name. */
     CLUSTER_ID_IGNORED(Detector.disasters()) {
         @Override

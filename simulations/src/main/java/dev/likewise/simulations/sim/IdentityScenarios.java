@@ -5,12 +5,38 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.replication.link.Standing.Obstacle;
 import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Scenarios in which a cluster meets a stranger or an older copy of itself, or could give up its last copy. */
 final class IdentityScenarios extends Scenarios {
+    @Script("two nodes have no protocol version in common; a third relays their likes until the older is upgraded")
+    void upgradeSkipsARelease() {
+        start(Plan.faultFree(3));
+        install(0, new Build("1.0", 1, 1));
+        install(1, new Build("1.1", 1, 2));
+        install(2, new Build("1.2", 2, 3));
+        cluster.like(0, "ann");
+        cluster.like(2, "bob");
+        await("the likes are relayed", () -> cluster.counts().equals(List.of(2L, 2L, 2L)));
+        await(
+                "the oldest node names the remedy",
+                () -> cluster.world.node(0).process().gossip.status().stream()
+                        .anyMatch(link -> link.rejected() && link.reason().contains("upgrade 1.0")));
+        install(0, new Build("1.1", 1, 2));
+        convergeTo(2);
+    }
+
+    private void install(int node, Build build) {
+        cluster.world.node(node).installed = Optional.of(build);
+        cluster.crash(node);
+        cluster.boot(node);
+        cluster.run(1_000);
+    }
+
     @Script("a second cluster with the same names, which has purged too, is given production's peers")
     void stagingNodeDialsProduction() {
         startWithDisasters(purged(2));

@@ -4,11 +4,13 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.link.LinkStatus;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.store.StoredDelta;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.replication.wire.SnapshotHeads;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Checks what a node sends: messages are accurate and describe only durable state, the bytes in flight are bounded, and
@@ -267,12 +270,33 @@ final class MessageInvariants {
         }
     }
 
+    /** Checks a connection on which a Hello has arrived. */
+    static void checkProtocol(SimNetwork.Endpoint end) {
+        Build own = end.process.build;
+        Build other = end.remote().build;
+        int highest = IntStream.rangeClosed(own.minProtocol(), own.maxProtocol())
+                .filter(other::speaks)
+                .max()
+                .orElse(-1);
+        for (LinkStatus link : end.process.gossip.status()) {
+            if (link.link() == end.link && link.protocol() != highest) {
+                throw new InvariantViolation(
+                        "a link uses the highest protocol version that both sides speak",
+                        end.process.node,
+                        InvariantViolation.ANY,
+                        own + " uses " + link.protocol() + " with " + other);
+            }
+        }
+    }
+
     /**
      * Checks the rejecting side, which reports every rejection that indicates a fault. The rejected side is not checked,
      * because it also reports a peer's graceful stop as a rejection.
      */
     void linkEvent(SimNode node, LinkEvent event) {
-        if (event.kind() == LinkEvent.Kind.REJECTED) {
+        // Only a scenario installs builds that have no version in common.
+        boolean expected = node.installed.isPresent() && event.detail().startsWith("no common protocol");
+        if (event.kind() == LinkEvent.Kind.REJECTED && !expected) {
             throw new InvariantViolation(
                     "no link between correct nodes is rejected", node, InvariantViolation.ANY, event.toString());
         }

@@ -238,6 +238,10 @@ final class SimNetwork {
             return process.node.index;
         }
 
+        SimProcess remote() {
+            return peer.process;
+        }
+
         /** Returns whether the node has connected to itself. */
         boolean isToSelf() {
             return peer.process == process;

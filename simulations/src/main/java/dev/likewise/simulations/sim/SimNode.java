@@ -16,6 +16,7 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,6 +46,10 @@ final class SimNode {
     /** Counts the {@link Strangers} from 1; 0 for any other node. */
     long strangerNumber;
 
+    /** The software that a scenario has installed. Without it, each restart is an upgrade or a rollback. */
+    Optional<Build> installed = Optional.empty();
+
+    private int starts;
     private StartMode startMode;
 
     private final World world;
@@ -156,6 +161,13 @@ final class SimNode {
             process = new SimProcess(world, this, random.split());
             process.start();
         }
+    }
+
+    /** Returns the software of a new process. Versions above the current one have no features of their own. */
+    Build nextBuild() {
+        int oldest = Build.current("").minProtocol();
+        int newer = (index + starts++) % 3;
+        return installed.orElse(new Build("1." + newer, oldest, oldest + newer));
     }
 
     private boolean fitsCellSetting() {

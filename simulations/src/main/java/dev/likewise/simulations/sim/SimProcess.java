@@ -24,6 +24,7 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.stability.Stability;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ final class SimProcess implements LinkDriver {
     final SimRegion simRegion;
     final SimEraser eraser;
     final SimCell cell;
+    final Build build;
     private final World world;
     final Gossip gossip;
     private final List<ShardView> views = new ArrayList<>();
@@ -65,11 +67,13 @@ final class SimProcess implements LinkDriver {
         this.world = world;
         this.node = node;
         this.random = random;
+        this.build = node.nextBuild();
         this.steps = new StepScheduler(world, this);
         this.members = node.store().members();
         steps.load(members, views::add);
         Plan.Links links = world.plan.links();
         GossipSettings settings = new GossipSettings(
+                build,
                 "sim",
                 world.plan.placement(),
                 new TreeMap<>(),
@@ -220,6 +224,9 @@ final class SimProcess implements LinkDriver {
             Frame frame = cell.received(world.mutation.received(parse(bytes), this));
             world.counters.add(Counter.DELTAS_RECEIVED, frame.getDeltas().getDeltasCount());
             gossip.received(node.clock.now(), link, frame);
+            if (frame.hasHello() && ends.containsKey(link)) {
+                MessageInvariants.checkProtocol(ends.get(link));
+            }
         });
     }
 

@@ -7,6 +7,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.replication.cells.CellNode;
@@ -16,6 +17,7 @@ import dev.likewise.replication.proto.Calls;
 import dev.likewise.replication.proto.CellNodeStatus;
 import dev.likewise.replication.proto.Push;
 import dev.likewise.replication.proto.Replies;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.CellFrames;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -38,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +77,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     static final long COMBINE_MILLIS = 2;
 
     private static final int HANDSHAKE_BYTES_MAX = 8 << 10;
+    private static final Build BUILD = Build.current(ServerView.version());
 
     /** Receives the messages that a node sends unprompted. Runs on the link's event loop. */
     interface Listener {
@@ -88,8 +92,8 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         void pushed(CellLink link, Push push);
     }
 
-    /** The state that a node has most recently reported. */
-    record NodeState(CellNodeStatus status, CellNode node) {
+    /** The state that a node has most recently reported, and the protocol version that was negotiated with it. */
+    record NodeState(CellNodeStatus status, CellNode node, int protocol) {
         ReplicaId replica() {
             return node.replica();
         }
@@ -264,8 +268,9 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         }
         boolean hasReads = false;
         while (!unsent.isEmpty()) {
-            Calls.Builder message =
-                    Calls.newBuilder().setUntilNanos(nodeState.status().getNanos() + timeoutNanos);
+            Calls.Builder message = Calls.newBuilder()
+                    .setProtocol(nodeState.protocol())
+                    .setUntilNanos(nodeState.status().getNanos() + timeoutNanos);
             int bytes = 0;
             while (bytes < CellFrames.MESSAGE_BYTES && !unsent.isEmpty()) {
                 PendingCall pending = unsent.remove();
@@ -313,12 +318,16 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         Replies message = Replies.parseFrom(frame.content().nioBuffer());
         lastMessageNanos = System.nanoTime();
         if (message.hasStatus()) {
-            Optional<String> rejection = listener.rejection(message.getStatus());
+            CellNodeStatus status = message.getStatus();
+            Build node = new Build(status.getVersion(), status.getMinProtocol(), status.getProtocol());
+            OptionalInt protocol = BUILD.negotiate(node);
+            Optional<String> rejection =
+                    protocol.isEmpty() ? Optional.of(BUILD.mismatch(node)) : listener.rejection(status);
             if (rejection.isPresent()) {
                 close(rejection.get());
                 return;
             }
-            updateState(message.getStatus());
+            updateState(status, protocol.getAsInt());
         }
         boolean hasReads = false;
         for (CallReply reply : message.getRepliesList()) {
@@ -337,7 +346,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         }
     }
 
-    private void updateState(CellNodeStatus status) {
+    private void updateState(CellNodeStatus status, int protocol) {
         MemberTable members = nodeState == null ? MemberTable.EMPTY : nodeState.members();
         if (status.hasMembers()) {
             members = Canonical.MEMBER_TABLE.decode(status.getMembers().toByteArray());
@@ -347,7 +356,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
                 replicaId(status.getReplica()),
                 members,
                 status.getNotReadable().isEmpty());
-        nodeState = new NodeState(status, node);
+        nodeState = new NodeState(status, node, protocol);
         listener.statusReceived(this);
     }
 

@@ -305,6 +305,8 @@ final class GatewayView implements ServerView {
                     link.url(),
                     link.isUp() ? "up" : "down",
                     cells.links().issue(link.url()).orElse(""),
+                    link.isUp() ? link.nodeState().status().getVersion() : "",
+                    link.isUp() ? link.nodeState().protocol() : 0,
                     true,
                     0,
                     0,

@@ -16,6 +16,7 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads.Watched;
+import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Client;
@@ -43,6 +44,7 @@ import dev.likewise.replication.proto.SubscribeCall;
 import dev.likewise.replication.proto.SubscriptionChange;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.CellFrames;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.time.Duration;
@@ -72,6 +74,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class GatewayLinks implements Feature, CountWatch {
     private static final long HEARTBEAT_MILLIS = 250;
+    private static final Build BUILD = Build.current(ServerView.version());
 
     /** The maximum number of subjects that one task on a read thread pushes. */
     private static final int PUSH_PARTS_MAX = 1_000;
@@ -298,6 +301,10 @@ public final class GatewayLinks implements Feature, CountWatch {
             }
             try {
                 Calls calls = Calls.parseFrom(bytes);
+                if (!BUILD.speaks(calls.getProtocol())) {
+                    socket.close(WebSocketCloseStatus.PROTOCOL_ERROR, "not a protocol version of this node");
+                    return;
+                }
                 counters.messages().increment();
                 boolean late = System.nanoTime() - calls.getUntilNanos() > 0;
                 for (Call call : calls.getCallsList()) {
@@ -550,6 +557,9 @@ public final class GatewayLinks implements Feature, CountWatch {
             NodeView view = backend.view();
             NodeView.Freshness freshness = view.freshness();
             CellNodeStatus.Builder status = CellNodeStatus.newBuilder()
+                    .setProtocol(BUILD.maxProtocol())
+                    .setMinProtocol(BUILD.minProtocol())
+                    .setVersion(BUILD.version())
                     .setCell(backend.cell().name())
                     .setReplica(view.self().toString())
                     .setNanos(System.nanoTime())

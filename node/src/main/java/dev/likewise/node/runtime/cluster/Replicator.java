@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.cluster;
 import dev.likewise.common.HostPort;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.ServerView;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.ActiveStore;
 import dev.likewise.node.runtime.disk.DataFiles;
@@ -23,6 +24,7 @@ import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.wire.Build;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -125,7 +127,7 @@ public final class Replicator implements EngineListener, AutoCloseable {
         String scheme = config.api().tls().certFile().isPresent() ? "https" : "http";
         String url = config.api().ports().advertiseHttp().orElseGet(() -> scheme + "://" + HostPort.advertised(http));
         Gossip gossip = new Gossip(
-                config.gossip(),
+                config.gossip(Build.current(ServerView.version())),
                 engine.self(),
                 new ClusterMember(
                         0,

@@ -59,6 +59,8 @@ final class StatusBoard {
                 link.address(),
                 state(link),
                 link.reason(),
+                link.version(),
+                link.protocol(),
                 link.dialed(),
                 deltas,
                 ageMillis / MILLIS_PER_SECOND,

@@ -11,6 +11,7 @@ import dev.likewise.replication.proto.CellNodeStatus;
 import dev.likewise.replication.proto.Push;
 import dev.likewise.replication.proto.ReadCall;
 import dev.likewise.replication.proto.Replies;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.CellFrames;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -45,8 +46,31 @@ class CellLinkTest implements CellLink.Listener {
         }
         receive(Replies.newBuilder()
                 .setStatus(CellNodeStatus.newBuilder()
+                        .setMinProtocol(1)
+                        .setProtocol(99)
                         .setReplica("us/a/1")
                         .setMembers(CellFrames.bytes(Canonical.MEMBER_TABLE, MemberTable.EMPTY))));
+    }
+
+    @Test
+    void callsToANewerNodeUseTheNewestVersionOfTheGateway() throws IOException {
+        read(1);
+
+        BinaryWebSocketFrame frame = channel.readOutbound();
+        assertThat(Calls.parseFrom(frame.content().nioBuffer()).getProtocol())
+                .isEqualTo(Build.current("").maxProtocol());
+    }
+
+    @Test
+    void nodeWithoutACommonProtocolIsRejected() {
+        receive(Replies.newBuilder()
+                .setStatus(CellNodeStatus.newBuilder()
+                        .setMinProtocol(98)
+                        .setProtocol(99)
+                        .setVersion("9.0")));
+
+        assertThat(link.isUp()).isFalse();
+        assertThat(link.closeReason()).startsWith("no common protocol").endsWith("or roll back 9.0");
     }
 
     private void receive(Replies.Builder message) {

@@ -92,8 +92,11 @@ class LinkTest implements WebSocket.Listener {
     }
 
     private CallReply call(long untilNanos, Call.Builder call) throws Exception {
-        Calls calls =
-                Calls.newBuilder().setUntilNanos(untilNanos).addCalls(call).build();
+        Calls calls = Calls.newBuilder()
+                .setProtocol(1)
+                .setUntilNanos(untilNanos)
+                .addCalls(call)
+                .build();
         socket.sendBinary(ByteBuffer.wrap(calls.toByteArray()), true).join();
         Replies replies = next();
         while (replies.getRepliesCount() == 0) {

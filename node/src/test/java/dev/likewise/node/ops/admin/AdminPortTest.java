@@ -148,6 +148,8 @@ class AdminPortTest {
                         Map.entry("address", "127.0.0.1:9081"),
                         Map.entry("state", "up"),
                         Map.entry("reason", ""),
+                        Map.entry("version", "1.0.0"),
+                        Map.entry("protocol", 1L),
                         Map.entry("dialed", true),
                         Map.entry("lag_deltas", 3L),
                         Map.entry("lag_seconds", 0.25),

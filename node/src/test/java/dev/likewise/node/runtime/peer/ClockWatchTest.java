@@ -18,7 +18,8 @@ class ClockWatchTest {
     private final ClockWatch watch = new ClockWatch("eu", LIMIT_MICROS);
 
     private static PeerStatus peer(String name, String state, long offsetMillis, long roundTripMicros) {
-        return new PeerStatus(name, "eu", "", state, "", true, 0, 0, roundTripMicros, 1_000 * offsetMillis, 0, 0, 0, 0);
+        return new PeerStatus(
+                name, "eu", "", state, "", "", 0, true, 0, 0, roundTripMicros, 1_000 * offsetMillis, 0, 0, 0, 0);
     }
 
     private Assessment assess(String offsetsMillis) {
@@ -112,7 +113,22 @@ class ClockWatchTest {
             String region = peer.split(":")[0];
             long offset = 1_000 * Long.parseLong(peer.split(":")[1]);
             peers.add(new PeerStatus(
-                    "p" + peers.size(), region, "", "up", "", true, 0, 0, ROUND_TRIP_MICROS, offset, 0, 0, 0, 0));
+                    "p" + peers.size(),
+                    region,
+                    "",
+                    "up",
+                    "",
+                    "1.0.0",
+                    1,
+                    true,
+                    0,
+                    0,
+                    ROUND_TRIP_MICROS,
+                    offset,
+                    0,
+                    0,
+                    0,
+                    0));
         }
 
         assertThat(watch.evaluate(peers, Verdict.RIGHT).verdict()).isEqualTo(verdict);

@@ -8,6 +8,7 @@ import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import io.netty.util.LeakPresenceDetector;
@@ -171,7 +172,15 @@ class PeerLinksTest {
     @Test
     void anotherClusterIsRejected() {
         GossipSettings other = new GossipSettings(
-                "other", TestNode.PLACEMENT, new TreeMap<>(), List.of(), 20, TestNode.TIMEOUT_MILLIS, 5, 50);
+                Build.current("test"),
+                "other",
+                TestNode.PLACEMENT,
+                new TreeMap<>(),
+                List.of(),
+                20,
+                TestNode.TIMEOUT_MILLIS,
+                5,
+                50);
         try (TestNode eu = TestNode.start("eu/eu-1/a");
                 TestNode us = TestNode.start("us/us-1/b", other, TestNode.settings(), eu.address)) {
             await().untilAsserted(() -> assertThat(us.links.status())

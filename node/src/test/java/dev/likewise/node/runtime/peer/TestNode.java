@@ -23,6 +23,7 @@ import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.store.StoredDelta;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -51,12 +52,20 @@ final class TestNode implements AutoCloseable, ShardInbox {
     static final int TIMEOUT_MILLIS = 600_000;
 
     /** Short heartbeat and redial intervals keep the tests fast. */
-    static final GossipSettings HASTY =
-            new GossipSettings("test", PLACEMENT, new TreeMap<>(), List.of(), 20, TIMEOUT_MILLIS, 5, 50);
+    static final GossipSettings HASTY = new GossipSettings(
+            Build.current("test"), "test", PLACEMENT, new TreeMap<>(), List.of(), 20, TIMEOUT_MILLIS, 5, 50);
 
     /** The redial backoff lasts for weeks. */
     static final GossipSettings NO_REDIALS = new GossipSettings(
-            "test", PLACEMENT, new TreeMap<>(), List.of(), 20, TIMEOUT_MILLIS, Integer.MAX_VALUE, Integer.MAX_VALUE);
+            Build.current("test"),
+            "test",
+            PLACEMENT,
+            new TreeMap<>(),
+            List.of(),
+            20,
+            TIMEOUT_MILLIS,
+            Integer.MAX_VALUE,
+            Integer.MAX_VALUE);
 
     final ReplicaId self;
     final List<Input> inputs = new CopyOnWriteArrayList<>();
@@ -98,6 +107,7 @@ final class TestNode implements AutoCloseable, ShardInbox {
 
     static TestNode start(String replica, GossipSettings gossip, PeerSettings settings, String... peers) {
         GossipSettings dialing = new GossipSettings(
+                Build.current("test"),
                 gossip.cluster(),
                 gossip.placement(),
                 new TreeMap<>(),

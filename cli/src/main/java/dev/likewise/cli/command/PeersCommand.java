@@ -48,18 +48,16 @@ public final class PeersCommand extends ClientCommand {
 
     private static Table table(List<Peer> peers) {
         Table table = new Table(
-                "PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT", "VERSION", "PROTOCOL");
+                "PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT");
         peers.forEach(peer -> table.row(
                 peer.replica(),
-                state(peer),
+                peer.isUp() ? "up, version " + peer.version() + ", protocol " + peer.protocol() : state(peer),
                 peer.isIdentified() ? peer.lagDeltas() : "?",
                 peer.isIdentified() ? String.format(Locale.ROOT, "%,.1f", peer.lagSeconds()) : "?",
                 peer.roundTripUs() < 0 ? "?" : millis("%.1f ms", peer.roundTripUs()),
                 peer.roundTripUs() < 0 ? "?" : millis("%+.1f ms", peer.clockOffsetUs()),
                 Text.bytes(peer.bytesIn()),
-                Text.bytes(peer.bytesOut()),
-                peer.isUp() ? peer.version() : "?",
-                peer.isUp() ? peer.protocol() : "?"));
+                Text.bytes(peer.bytesOut())));
         return table;
     }
 

@@ -344,9 +344,9 @@ public class StatusCommandTest {
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
                 .containsExactly(
-                        "PEER        STATE                     DELTAS BEHIND  SECONDS  ROUND TRIP  CLOCK    IN       OUT        VERSION  PROTOCOL",
-                        "eu/eu-1/0b  up                        0              0.0      0.8 ms      -1.5 ms  2.0 KiB  512 bytes  1.1.0    2",
-                        "h3:9080     down: connection refused  ?              ?        ?           ?        0 bytes  0 bytes    ?        ?");
+                        "PEER        STATE                          DELTAS BEHIND  SECONDS  ROUND TRIP  CLOCK    IN       OUT",
+                        "eu/eu-1/0b  up, version 1.1.0, protocol 2  0              0.0      0.8 ms      -1.5 ms  2.0 KiB  512 bytes",
+                        "h3:9080     down: connection refused       ?              ?        ?           ?        0 bytes  0 bytes");
     }
 
     @Test

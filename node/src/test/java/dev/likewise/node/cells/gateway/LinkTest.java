@@ -52,6 +52,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,29 @@ class LinkTest implements WebSocket.Listener {
             replies = next();
         }
         return replies.getReplies(0);
+    }
+
+    @Test
+    void nodeClosesTheLinkOfAGatewayThatChoosesAnUnknownProtocol(@TempDir Path dir) throws Exception {
+        try (TestCells cells = new TestCells(dir)) {
+            Node node = cells.cell("a", "us").get("us");
+            URI uri = URI.create(TestCells.adminUrl(node).replace("http", "ws") + CellFrames.PATH);
+            socket = HttpClient.newHttpClient()
+                    .newWebSocketBuilder()
+                    .buildAsync(uri, this)
+                    .join();
+            int unknown = next().getStatus().getProtocol() + 1;
+
+            socket.sendBinary(
+                            ByteBuffer.wrap(Calls.newBuilder()
+                                    .setProtocol(unknown)
+                                    .build()
+                                    .toByteArray()),
+                            true)
+                    .join();
+
+            Awaitility.await().until(socket::isInputClosed);
+        }
     }
 
     @Test

@@ -3,8 +3,12 @@ package dev.likewise.replication.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.GeneratedMessage;
 import com.google.protobuf.TextFormat;
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
@@ -22,15 +26,24 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.expect.ExpectedText;
+import dev.likewise.replication.proto.Call;
+import dev.likewise.replication.proto.Calls;
+import dev.likewise.replication.proto.CellProto;
+import dev.likewise.replication.proto.DeltaProto;
 import dev.likewise.replication.proto.DigestFrame.Phase;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.proto.FrameProto;
 import dev.likewise.replication.proto.HeartbeatFrame;
 import dev.likewise.replication.proto.HelloFrame;
+import dev.likewise.replication.proto.RegionProto;
 import dev.likewise.replication.proto.RejectionFrame;
+import dev.likewise.replication.proto.Replies;
 import dev.likewise.replication.proto.ReportFrame;
+import dev.likewise.replication.proto.SampleProto;
 import dev.likewise.replication.proto.ShardReport;
+import dev.likewise.replication.proto.SnapshotProto;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.ShardState;
@@ -45,11 +58,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes that later versions must be able to read. A line of hexadecimal digits that changes is a change
- * of format and needs a new version; see {@code ExpectedText} for how the files are written.
+ * The bytes that this build writes. A line of hexadecimal digits that changes is a change of format; see
+ * {@code ExpectedText} for how the files are written. A release freezes a copy of them for {@link FrozenWireTest}.
  */
 class GoldenWireTest {
     private static final ReplicaId A = ReplicaId.of("eu", "eu-1", "k3");
@@ -59,6 +73,36 @@ class GoldenWireTest {
     private static final RegisterKey COMMENT = new RegisterKey(new Subject(Relation.COMMENT, "post"), "c1");
     private static final ExpectedText DELTAS = ExpectedText.of("golden/deltas.txt");
     private static final ExpectedText FRAMES = ExpectedText.of("golden/frames.txt");
+    private static final String CALLS = """
+            protocol: 1 until_nanos: -5
+            calls { id: 1 to: 4294967296 after: 7 tap { user: "user" tap { subject: "post" like: true reaction: 2 } } }
+            calls { id: 2 from: 1 to: 9 write { key: "%s" tap { like: true } date: 7 recorded: true } }
+            calls { id: 3 read { subjects { relations: [1, 3] ids: "post\\n\\n" } element: "user" registers: 0 } }
+            calls { id: 4 elements { subject { relation: 1 id: "post" } after: "ann" max: 20 backwards: true } }
+            calls { id: 5 rows { element: "user" relation: 1 after { subject { relation: 1 id: "post" } time: 7 } max: 20 } }
+            calls { id: 6 idempotency_record { user: "user" key_high: 1 key_low: 2 } }
+            calls { id: 7 request { user: "user" read { method: "GET" target: "/v1/me/likes" headers: ["Accept", "*/*"] } } }
+            calls { id: 8 subscribe { reset: true interval_millis: 100 topics { topic: "POST" id: "post" subscribed: true } } }
+            calls { id: 9 merge_map: "%s" cell_served: true }
+            calls { id: 10 applied: "post" }
+            calls { id: 11 has_data: true }
+            """;
+    private static final String REPLIES = """
+            status { protocol: 1 min_protocol: 1 version: "1.0.0" cell: "main" replica: "eu/eu-1/k3" nanos: -9
+                     not_ready: "stopping" tap_age_limit_millis: 86400000 as_of_micros: 1800000000000000 behind: "us"
+                     lag_millis { key: "us" value: 3 } members: "%3$s" shared_settings { key: "auth" value: "jwt" } }
+            replies { id: 1 response { tap { outcome { liked: true count: 1 } in_region: true } } }
+            replies { id: 2 registers: ["%2$s", ""] result_kind: "CHANGED" in_region: true }
+            replies { id: 3 parts { number: 1 replicas: "eu/eu-1/k3" counters: [1, 0, 2, 1] flags: "" } }
+            replies { id: 4 registers: "%2$s" elements: "user" }
+            replies { id: 5 rows { subject { relation: 1 id: "post" } time: 6 } }
+            replies { id: 6 idempotency_record { user: "user" key_high: 1 key_low: 2 fingerprint: 3 outcome { kind: UNCHANGED } } }
+            replies { id: 7 response { read { status: 200 headers: ["Content-Type", "application/json"] body: "{}" } } }
+            replies { id: 8 problem { type: "MISDIRECTED" detail: "another range" retry_seconds: 1 } }
+            replies { id: 10 applied { key: "0" value: "eu/eu-1/k3:3" } }
+            replies { id: 11 has_data: true }
+            pushes { to: 9 subjects { relations: 1 ids: "post\\n" } parts { number: 2 counters: 0 } keys: "%1$s" present: true }
+            """;
 
     @Test
     void deltasEncodeToTheGoldenBytes() {
@@ -86,15 +130,72 @@ class GoldenWireTest {
 
     @Test
     void framesEncodeToTheGoldenBytes() {
-        StringBuilder text =
-                new StringBuilder("# Frames: the bytes, without the length prefix, and their decoded form.\n");
-        frames().forEach((name, frame) -> text.append('\n')
+        FRAMES.check(text("Frames: the bytes, without the length prefix", frames()));
+    }
+
+    @Test
+    void gatewayMessagesEncodeToTheGoldenBytes() throws Exception {
+        Calls calls = TextFormat.parse(
+                CALLS.formatted(
+                        escaped(CellFrames.bytes(KEY)), escaped(CellFrames.bytes(Canonical.CELL_MAP, CellMap.EMPTY))),
+                Calls.class);
+        Replies replies = TextFormat.parse(
+                REPLIES.formatted(
+                        escaped(CellFrames.bytes(KEY)),
+                        escaped(CellFrames.bytes(register(0, true, Credits.of(A, 1)))),
+                        escaped(CellFrames.bytes(
+                                Canonical.MEMBER_TABLE, MemberTable.EMPTY.with(A, ClusterMember.UNKNOWN)))),
+                Replies.class);
+
+        assertThat(calls.getCallsList().stream().map(Call::getCallCase).distinct())
+                .hasSize(Call.CallCase.values().length - 1);
+        ExpectedText.of("golden/calls.txt").check(text("From a gateway: the bytes", Map.of("every call", calls)));
+        ExpectedText.of("golden/replies.txt").check(text("To a gateway: the bytes", Map.of("every reply", replies)));
+    }
+
+    @Test
+    void schemaIsTheGoldenOne() {
+        ExpectedText.of("golden/schema.txt").check(String.join("\n", schema()) + "\n");
+    }
+
+    /** Returns a line for each field and enum value, including those that no sample has. */
+    static List<String> schema() {
+        List<String> lines = new ArrayList<>();
+        Stream.of(
+                        CellProto.getDescriptor(),
+                        DeltaProto.getDescriptor(),
+                        FrameProto.getDescriptor(),
+                        RegionProto.getDescriptor(),
+                        SampleProto.getDescriptor(),
+                        SnapshotProto.getDescriptor())
+                .forEach(file -> file.getMessageTypes().forEach(type -> addSchema(type, lines)));
+        return lines;
+    }
+
+    private static void addSchema(Descriptor type, List<String> lines) {
+        type.getFields()
+                .forEach(field -> lines.add(
+                        field.getFullName() + " = " + field.getNumber() + (field.isRepeated() ? " repeated " : " ")
+                                + field.getType() + (field.hasPresence() ? " with presence" : "")));
+        type.getEnumTypes().stream()
+                .flatMap(values -> values.getValues().stream())
+                .forEach(value -> lines.add(value.getFullName() + " = " + value.getNumber()));
+        type.getNestedTypes().forEach(nested -> addSchema(nested, lines));
+    }
+
+    private static String escaped(ByteString bytes) {
+        return TextFormat.escapeBytes(bytes);
+    }
+
+    private static String text(String title, Map<String, ? extends GeneratedMessage> messages) {
+        StringBuilder text = new StringBuilder("# " + title + ", and their decoded form.\n");
+        messages.forEach((name, message) -> text.append('\n')
                 .append(name)
                 .append("\nhex ")
-                .append(HexFormat.of().formatHex(frame.toByteArray()))
+                .append(HexFormat.of().formatHex(message.toByteArray()))
                 .append('\n')
-                .append(TextFormat.printer().printToString(frame).indent(2)));
-        FRAMES.check(text.toString());
+                .append(TextFormat.printer().printToString(message).indent(2)));
+        return text.toString();
     }
 
     @Test
@@ -184,7 +285,7 @@ class GoldenWireTest {
         return Map.of(subject, PnVector.of(A, new CounterEntry(positive, negative)));
     }
 
-    private static String describe(DecodedDelta read) {
+    static String describe(DecodedDelta read) {
         StringBuilder text = new StringBuilder("  committed at " + read.committedAt() + "\n");
         read.registers()
                 .forEach(tap -> text.append("  tap ")
@@ -252,6 +353,8 @@ class GoldenWireTest {
                 .build();
         HelloFrame hello = HelloFrame.newBuilder()
                 .setProtocol(1)
+                .setMinProtocol(1)
+                .setVersion("1.0.0")
                 .setCluster("likes")
                 .setShards(16)
                 .setSpread(1)

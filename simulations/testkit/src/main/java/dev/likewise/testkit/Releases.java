@@ -1,0 +1,38 @@
+package dev.likewise.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** The frozen fixtures of the releases. See {@code compatibility/README.md}. */
+public final class Releases {
+    private Releases() {}
+
+    /** Returns the directory of each release. Tests run with their module's folder as the working directory. */
+    public static List<Path> all() {
+        try (Stream<Path> files = Files.list(Path.of("../compatibility"))) {
+            return files.filter(Files::isDirectory).sorted().toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Unpacks a release's {@code data} or {@code backup} into a directory of that name in {@code parent}. */
+    public static Path unpack(Path release, String name, Path parent) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(release.resolve(name + ".zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(parent.resolve(entry.getName()));
+                } else {
+                    Files.copy(zip, parent.resolve(entry.getName()));
+                }
+            }
+        }
+        return parent.resolve(name);
+    }
+}

@@ -150,6 +150,8 @@ public final class BackupFiles {
         List<String> damage = new ArrayList<>();
         if (isBackup(backup)) {
             readChecked(backup.resolve(BackupManifest.FILE), damage);
+            // Rejects another version's backup before its list is interpreted.
+            BackupManifest.read(backup);
             for (String line : readChecked(backup.resolve(SUMS), damage)) {
                 String[] sumAndName = line.split(SEPARATOR, 2);
                 sums.put(sumAndName[1], sumAndName[0]);

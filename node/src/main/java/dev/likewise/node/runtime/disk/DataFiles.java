@@ -3,6 +3,8 @@ package dev.likewise.node.runtime.disk;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
+import dev.likewise.node.runtime.store.DataDirectory;
+import dev.likewise.node.runtime.store.StoreRejectedException;
 import dev.likewise.node.security.CheckedText;
 import dev.likewise.replication.replica.Replica.StartMode;
 import java.io.IOException;
@@ -64,6 +66,15 @@ public final class DataFiles {
 
     public Path dir() {
         return dir;
+    }
+
+    /** Rejects a directory of another version. Call this first, because its other files may differ too (ADR 0070). */
+    void requireKnownFormat() {
+        try {
+            DataDirectory.requireKnownFormat(dir);
+        } catch (StoreRejectedException e) {
+            throw DiskException.rejected(e.getMessage());
+        }
     }
 
     /** Returns a file's modification time, in millisecond precision. */

@@ -120,6 +120,7 @@ public final class DataHome {
     }
 
     private void requireDataDirectory() {
+        files.requireKnownFormat();
         if (files.isRestoring()) {
             throw DiskException.rejected(
                     "data: '" + config.data()

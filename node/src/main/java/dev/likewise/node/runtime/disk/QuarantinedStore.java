@@ -77,6 +77,7 @@ public record QuarantinedStore(
             throw DiskException.rejected("'" + data + "' is not a directory: specify a node's data directory");
         }
         DataFiles files = new DataFiles(data);
+        files.requireKnownFormat();
         if (!Files.isDirectory(files.quarantineRoot())) {
             return List.of();
         }

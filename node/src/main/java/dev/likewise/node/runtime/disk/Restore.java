@@ -136,6 +136,7 @@ public final class Restore {
                     : Files.isExecutable(dir) ? "it has no file 'backup'" : "no permission";
             throw notABackup(dir, reason);
         }
+        new DataFiles(dir).requireKnownFormat();
     }
 
     private static DiskException notABackup(Path dir, String reason) {

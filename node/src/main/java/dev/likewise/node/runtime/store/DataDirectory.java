@@ -234,6 +234,25 @@ public final class DataDirectory {
         return Family.META.decode(Keys.IDENTITY, () -> StoreIdentity.of(row));
     }
 
+    /**
+     * Rejects a store in a format that this version does not read. A missing or damaged store passes. Does not modify
+     * the directory. Blocks.
+     *
+     * @throws StoreRejectedException if another version wrote it
+     */
+    public static void requireKnownFormat(Path dir) {
+        DataDirectory directory = new DataDirectory(dir);
+        try {
+            if (directory.holdsStore()) {
+                directory.metadata(Keys.FORMAT);
+            }
+        } catch (StoreRejectedException e) {
+            throw e;
+        } catch (StoreException unreadable) {
+            // Whoever reads the store next reports this, with the remedy that fits.
+        }
+    }
+
     /** Like {@link #identity}, for the member table. */
     public static MemberTable members(Path dir) {
         return decodeMembers(new DataDirectory(dir).metadata(Keys.MEMBER_TABLE));
@@ -301,13 +320,13 @@ public final class DataDirectory {
     private void requireFormat(byte[] value) {
         long format = value == null ? 0 : Family.META.decode(Keys.FORMAT, () -> new ByteReader(value).varint());
         if (format != FORMAT) {
-            throw formatMismatch("format " + format + ", expected " + FORMAT);
+            throw formatMismatch("data format " + format + ", but this version reads only format " + FORMAT);
         }
     }
 
     private StoreRejectedException formatMismatch(String detail) {
         return new StoreRejectedException(dir + " was written by another version (" + detail
-                + "): run that version, or use another data directory");
+                + "): run the version that wrote it; to roll back, see docs/how-to/operate/upgrade.md");
     }
 
     /** Rejects a store that belongs to another cluster. */

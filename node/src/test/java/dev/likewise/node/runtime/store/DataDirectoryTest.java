@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,14 +96,12 @@ class DataDirectoryTest {
     @Test
     void otherFormatIsRejected() throws IOException {
         StoreFiles.create(dir).close();
-        try (Database database = new DataDirectory(dir).open(SMALL, Tables.OpenMode.READ_WRITE)) {
-            Batch batch = new Batch();
-            batch.key().raw(Keys.FORMAT);
-            batch.value().varint(1);
-            batch.put(Family.META);
-            database.write(batch);
-        }
-        rejected(() -> StoreFiles.open(dir), "another version", "format 1, expected 7", "run that version");
+        StoreFormats.set(dir, 1);
+        rejected(
+                () -> StoreFiles.open(dir),
+                "another version",
+                "format 1, but this version reads only format 7",
+                "run the version");
     }
 
     @Test

@@ -57,6 +57,7 @@ import picocli.CommandLine.Option;
             "  likewise chaos --workload toggles,sessions --faults partition,kill --duration 120s",
             "  likewise chaos --regions us,eu --nodes 2 --faults kill,pause,lost-disk,isolate-node,partition",
             "  likewise chaos --cells --faults kill,pause,partition",
+            "  likewise chaos --regions us,eu --nodes 2 --faults rollout --upgrade-to ../likewise-next",
             "  likewise chaos --faults none --rate 500",
             "  likewise chaos --list",
             "  likewise chaos --check target/chaos/20261130-221500/history.jsonl"
@@ -116,6 +117,13 @@ public final class ChaosCommand extends BaseCommand {
                     + " faults, twice if time permits. Excludes --nodes and the faults isolate-node, skew, jump,"
                     + " corrupt and lost-disk.")
     private boolean cells;
+
+    @Option(
+            names = "--upgrade-to",
+            paramLabel = "DIR",
+            description = "Another build, as a checkout or an unpacked archive, for the faults upgrade and rollout. If"
+                    + " rollout is the only fault and --nodes is 2 or more, no request may fail.")
+    private Path upgradeTo;
 
     @Option(
             names = "--seed",
@@ -219,6 +227,10 @@ public final class ChaosCommand extends BaseCommand {
     private boolean runCluster(Output output) throws IOException, InterruptedException, ExecutionException {
         List<Workload> selected = chosen("--workload", workloads, Workload.values(), ChaosCommand::label);
         List<FaultKind> kinds = kinds(output);
+        Optional<Path> otherBuild = otherBuild(kinds, output);
+        Optional<Balancer> balancer = kinds.equals(List.of(FaultKind.ROLLOUT)) && nodesPerRegion > 1
+                ? Optional.of(new Balancer())
+                : Optional.empty();
         long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(FRESH_SEED_BOUND);
         Path outputDirectory = outputDirectory();
         String command = Shell.program() + " chaos --workload " + names(selected, ChaosCommand::label) + " --faults "
@@ -226,7 +238,7 @@ public final class ChaosCommand extends BaseCommand {
                 + "s --rate "
                 + rate
                 + " --regions " + String.join(",", regions) + (cells ? " --cells" : " --nodes " + nodesPerRegion)
-                + " --seed " + first;
+                + (upgradeTo == null ? "" : " --upgrade-to " + upgradeTo) + " --seed " + first;
         output.note(command);
         Plan plan = new Plan(command, selected, (int) duration.toSeconds(), rate, first);
         Path history = outputDirectory.resolve(HISTORY);
@@ -235,13 +247,13 @@ public final class ChaosCommand extends BaseCommand {
         Path nodes = Files.createDirectory(outputDirectory.resolve("nodes"));
         try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, nodesPerRegion, cells, tools(kinds));
                 Recorder recorder = new Recorder(history, clock.instant())) {
-            ProcessFaults processFaults = new ProcessFaults(cluster, recorder, http, linkFaultLock);
+            ProcessFaults processFaults = new ProcessFaults(cluster, recorder, http, linkFaultLock, otherBuild);
             Consumer<String> progress = message ->
                     output.note(String.format(Locale.ROOT, "%7.1f s  %s", recorder.now() / MICROS_PER_SECOND, message));
             Optional<CellOperator> operator = cells
                     ? Optional.of(new CellOperator(cluster, recorder, http, linkFaultLock, progress))
                     : Optional.empty();
-            new Run(plan, cluster, operator, recorder, http, progress)
+            new Run(plan, cluster, operator, balancer, recorder, http, progress)
                     .execute(kinds.stream().map(processFaults::of).toList(), linkFaultLock);
         }
         boolean passed = checkHistory(history, outputDirectory.resolve(REPORT), output);
@@ -249,6 +261,26 @@ public final class ChaosCommand extends BaseCommand {
             removeDisks(nodes);
         }
         return passed;
+    }
+
+    /** Returns the launcher of the other build. A checkout builds itself now, and not while a node is down. */
+    private Optional<Path> otherBuild(List<FaultKind> kinds, Output output) {
+        if (upgradeTo == null) {
+            return Optional.empty();
+        }
+        if (kinds.stream().noneMatch(FaultKind::needsOtherBuild)) {
+            throw Failure.usage("--upgrade-to has no effect (expected: upgrade or rollout in --faults)");
+        }
+        Path launcher = upgradeTo.toAbsolutePath().resolve("likewise");
+        try {
+            output.note("--upgrade-to: "
+                    + dev.likewise.simulations.process.Command.run(launcher.toString(), "--version")
+                            .strip());
+            return Optional.of(launcher);
+        } catch (IOException e) {
+            throw Failure.usage(
+                    "--upgrade-to: " + e.getMessage().strip() + " (expected: a checkout or an unpacked archive)");
+        }
     }
 
     /** Deletes everything except the nodes' logs, because the disks are large and not needed after a successful run. */
@@ -312,6 +344,9 @@ public final class ChaosCommand extends BaseCommand {
             return List.of();
         }
         for (FaultKind kind : FaultKind.values()) {
+            if (upgradeTo == null && kind.needsOtherBuild() && faults.contains(kind.label())) {
+                throw Failure.usage("--faults: " + kind.label() + " needs --upgrade-to");
+            }
             if (cells && faults.contains(kind.label())) {
                 kind.conflictWithCells().ifPresent(reason -> {
                     throw Failure.usage(
@@ -324,6 +359,7 @@ public final class ChaosCommand extends BaseCommand {
         }
         FaultKind[] applicable = Arrays.stream(FaultKind.values())
                 .filter(kind -> kind != FaultKind.ISOLATE_NODE || nodesPerRegion > 1)
+                .filter(kind -> !kind.needsOtherBuild() || upgradeTo != null)
                 .filter(kind -> !cells || kind.conflictWithCells().isEmpty())
                 .toArray(FaultKind[]::new);
         if (faults.isEmpty()) {

@@ -57,7 +57,7 @@ final class Client {
         }
         context.tapped().add(new Pair(post, user));
         long begin = context.recorder().now();
-        Optional<HttpResponse<String>> response = context.http().send(request.build());
+        Optional<HttpResponse<String>> response = context.send(request.build());
         long end = context.recorder().now();
         int status = response.map(HttpResponse::statusCode).orElse(0);
         OperationResult outcome = OperationResult.of(status);
@@ -99,7 +99,7 @@ final class Client {
         HttpRequest request =
                 request(site, "/v1/posts/" + Http.encode(post) + "/likes").GET().build();
         long begin = context.recorder().now();
-        Optional<HttpResponse<String>> response = context.http().send(request);
+        Optional<HttpResponse<String>> response = context.send(request);
         long end = context.recorder().now();
         if (response.isEmpty() || response.get().statusCode() != 200) {
             return;

@@ -127,7 +127,7 @@ final class Commenters {
             case DELETE -> request("DELETE", one, comment.author(), Map.of());
         };
         long begin = context.recorder().now();
-        int status = context.http().send(request).map(HttpResponse::statusCode).orElse(0);
+        int status = context.send(request).map(HttpResponse::statusCode).orElse(0);
         OperationResult outcome = OperationResult.of(status);
         context.recorder()
                 .add(new HistoryEvent.Write(
@@ -146,8 +146,7 @@ final class Commenters {
 
     /** Returns the version that a moderator reads at a node, or that of the original text if the read fails. */
     private String versionAt(Site site, Sent comment) throws InterruptedException {
-        return context.http()
-                .send(request("GET", site.url() + "/v1/moderation/comments/" + comment.id(), MODERATOR, Map.of()))
+        return context.send(request("GET", site.url() + "/v1/moderation/comments/" + comment.id(), MODERATOR, Map.of()))
                 .filter(response -> response.statusCode() == 200)
                 .map(response -> Http.json(response.body()).path("version").textValue())
                 .orElse(Comment.versionOf(comment.text()));

@@ -25,6 +25,8 @@ enum FaultKind {
     KILL(Target.NODES, "SIGKILL, then a restart"),
     PAUSE(Target.NODES, "SIGSTOP, then SIGCONT"),
     RESTART(Target.NODES, "SIGTERM and a restart, one node after the other"),
+    UPGRADE(Target.NODES, "a node restarts into the other build, or back (with --upgrade-to)"),
+    ROLLOUT(Target.NODES, "a rolling upgrade of all nodes, and then a rollback (with --upgrade-to)"),
     SKEW(Target.NODES, "a clock is up to 200 ms off", "faketime"),
     JUMP(Target.NODES, "a clock jumps by 1 to 30 s, and back", "faketime"),
     DISK_FULL(Target.NODES, "a disk runs out of space", "mkfs.ext4"),
@@ -79,8 +81,12 @@ enum FaultKind {
             case PARTITION, ONE_WAY, RING, ISOLATE, ISOLATE_NODE, LOSS -> Set.of(Tool.FIREWALL);
             case DISK_FULL, POWER_LOSS -> Set.of(Tool.DISKS);
             case SKEW, JUMP -> Set.of(Tool.CLOCKS);
-            case DELAY, KILL, PAUSE, RESTART, FSYNC, CORRUPT, LOST_DISK -> Set.of();
+            case DELAY, KILL, PAUSE, RESTART, UPGRADE, ROLLOUT, FSYNC, CORRUPT, LOST_DISK -> Set.of();
         };
+    }
+
+    boolean needsOtherBuild() {
+        return this == UPGRADE || this == ROLLOUT;
     }
 
     /** Returns the fault's effect on clocks. */

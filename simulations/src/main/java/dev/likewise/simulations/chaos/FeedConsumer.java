@@ -95,7 +95,7 @@ final class FeedConsumer {
         Site server = nextSite();
         String target = export.map(query -> "/v1/export" + query).orElse("/v1/changes?after=" + cursor);
         Optional<HttpResponse<String>> response =
-                context.http().send(Http.request(server.url() + target).GET().build());
+                context.send(Http.request(server.url() + target).GET().build());
         int status = response.map(HttpResponse::statusCode).orElse(0);
         if (status == 410 && rejecting.add(server) && rejecting.containsAll(context.sites())) {
             rejecting.clear();
@@ -131,8 +131,8 @@ final class FeedConsumer {
     }
 
     private Site nextSite() {
-        Site server = site;
-        site = context.next(site);
+        Site server = context.route(site);
+        site = context.next(server);
         return server;
     }
 

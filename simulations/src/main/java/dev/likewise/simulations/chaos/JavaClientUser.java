@@ -127,6 +127,7 @@ final class JavaClientUser {
         if (failure instanceof RejectedException rejected) {
             throw rejected;
         }
+        context.ended("the Java client's tap of " + user, failure == null ? 200 : 0);
         // If the client claims that nothing was written, the checks hold it to that.
         OperationResult ofFailed =
                 failure instanceof UnavailableException ? OperationResult.FAIL : OperationResult.UNKNOWN;
@@ -182,6 +183,7 @@ final class JavaClientUser {
         long begin = context.recorder().now();
         try (Likewise likes = builder(attempts).build()) {
             PostLikes read = likes.as(user, session).lookup(post);
+            context.ended("the Java client's read of " + user, 200);
             if (!read.unavailable().isEmpty()) {
                 return;
             }
@@ -197,7 +199,7 @@ final class JavaClientUser {
                             read.liked(),
                             context.recorder().at(read.asOf())));
         } catch (UnavailableException e) {
-            // A history contains only successful reads.
+            context.ended("the Java client's read of " + user, 0);
         }
     }
 

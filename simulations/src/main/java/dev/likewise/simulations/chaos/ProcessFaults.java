@@ -10,10 +10,13 @@ import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.simulations.process.ChildProcess;
 import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
@@ -37,17 +40,24 @@ final class ProcessFaults {
     /** Longer than {@code acks-timeout}, so that taps are acknowledged with both levels of durability. */
     private static final int SILENCED_MICROS = 500_000;
 
+    /** The wait after each node of a rollout, in which the load balancer brings it back into rotation. */
+    private static final int SETTLE_MICROS = 3_000_000;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ProcessCluster cluster;
     private final Recorder recorder;
     private final Http http;
     private final Lock linkFaultLock;
+    private final Optional<Path> otherBuild;
+    private final Set<ProcessSite> upgraded = new HashSet<>();
 
     /**
      * @param linkFaultLock prevents link faults while it is held
+     * @param otherBuild the launcher of the build to upgrade to
      */
-    ProcessFaults(ProcessCluster cluster, Recorder recorder, Http http, Lock linkFaultLock) {
+    ProcessFaults(ProcessCluster cluster, Recorder recorder, Http http, Lock linkFaultLock, Optional<Path> otherBuild) {
+        this.otherBuild = otherBuild;
         this.cluster = cluster;
         this.recorder = recorder;
         this.http = http;
@@ -70,6 +80,8 @@ final class ProcessFaults {
             case KILL -> random -> Fault.kill(cluster, random);
             case PAUSE -> random -> Fault.pause(cluster, random);
             case RESTART -> random -> Fault.rollingRestart(cluster);
+            case UPGRADE -> random -> new Injected(switchBuild(Site.any(cluster.sites(), random)), () -> {});
+            case ROLLOUT -> random -> new Injected(rollOut(true), () -> rollOut(false));
             case SKEW -> this::skew;
             case JUMP -> this::jump;
             case DISK_FULL -> this::fillDisk;
@@ -155,6 +167,32 @@ final class ProcessFaults {
 
     private static String link(ProcessSite from, ProcessSite to) {
         return from.adminUrl() + "/v1/admin/links/" + to.process().name();
+    }
+
+    // ---- builds ----
+
+    /** Restarts a node or gateway into the build that it is not running, and describes that. */
+    private String switchBuild(ProcessSite site) throws InterruptedException {
+        boolean upgrade = !upgraded.remove(site) && upgraded.add(site);
+        site.stop();
+        site.process().launchedBy(upgrade ? otherBuild.orElseThrow() : null);
+        site.start();
+        return site.name() + (upgrade ? " to the other build" : " back to this build");
+    }
+
+    private String rollOut(boolean upgrade) throws InterruptedException {
+        for (ProcessSite site : cluster.sites()) {
+            if (upgraded.contains(site) != upgrade) {
+                switchBuild(site);
+                pause(SETTLE_MICROS);
+            }
+        }
+        return "to the other build and back";
+    }
+
+    private void pause(int micros) {
+        long until = recorder.now() + micros;
+        await().until(() -> recorder.now() >= until);
     }
 
     // ---- clocks and disks ----
@@ -309,8 +347,7 @@ final class ProcessFaults {
         for (ProcessSite peer : peers) {
             http.call("PUT", link(site, peer), "{\"direction\":\"out\",\"state\":\"partitioned\"}");
         }
-        long until = recorder.now() + SILENCED_MICROS;
-        await().until(() -> recorder.now() >= until);
+        pause(SILENCED_MICROS);
     }
 
     private static String state(ProcessSite site) {

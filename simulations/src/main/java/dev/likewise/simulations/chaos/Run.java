@@ -69,7 +69,7 @@ public final class Run {
      * @param progress receives a line for each fault and for the final phase; called on several threads
      */
     public Run(Plan plan, Cluster cluster, Recorder recorder, Http http, Consumer<String> progress) {
-        this(plan, cluster, Optional.empty(), recorder, http, progress);
+        this(plan, cluster, Optional.empty(), Optional.empty(), recorder, http, progress);
     }
 
     /** @param operator present if the cluster consists of cells */
@@ -77,6 +77,7 @@ public final class Run {
             Plan plan,
             Cluster cluster,
             Optional<CellOperator> operator,
+            Optional<Balancer> balancer,
             Recorder recorder,
             Http http,
             Consumer<String> progress) {
@@ -85,8 +86,8 @@ public final class Run {
         this.operator = operator;
         this.recorder = recorder;
         this.progress = progress;
-        this.context =
-                new RunContext(recorder, cluster.endpoints(), http, new StopSignal(), ConcurrentHashMap.newKeySet());
+        this.context = new RunContext(
+                recorder, cluster.endpoints(), http, new StopSignal(), ConcurrentHashMap.newKeySet(), balancer);
         this.commenters = new Commenters(context);
     }
 
@@ -174,6 +175,9 @@ public final class Run {
     /** Records the initial counts, and returns the observers that keep running until the cluster has converged. */
     private List<Callable<Void>> watchers() throws InterruptedException, ExecutionException {
         List<Callable<Void>> watchers = new ArrayList<>();
+        context.balancer()
+                .ifPresent(balancer -> context.sites()
+                        .forEach(site -> watchers.add(() -> balancer.check(site, context.http(), stopWatchers))));
         if (!posts().isEmpty()) {
             CountSampler sampler = new CountSampler(context, posts(), plan.seconds());
             sampler.sampleAll();

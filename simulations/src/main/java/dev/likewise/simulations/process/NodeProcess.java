@@ -165,7 +165,12 @@ public final class NodeProcess implements AutoCloseable {
         return this;
     }
 
-    /** Uses the launcher of a built checkout for all later starts, so that the JVM has its production options. */
+    /**
+     * Uses the launcher of a built checkout or an archive for all later starts, so that the JVM has its production
+     * options.
+     *
+     * @param script {@code null} to return to this class path
+     */
     public NodeProcess launchedBy(Path script) {
         launcher = script;
         return this;

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,8 @@ class CountSamplerTest {
         server.start();
         try (Recorder recorder = new Recorder(file, Instant.EPOCH)) {
             recorder.add(new HistoryEvent.RunStarted("", "", 1, 1, List.of("us", "eu"), List.of()));
-            RunContext context = new RunContext(recorder, sites, new Http(), new StopSignal(), Set.of());
+            RunContext context =
+                    new RunContext(recorder, sites, new Http(), new StopSignal(), Set.of(), Optional.empty());
 
             new CountSampler(context, List.of("p"), 1).sampleAll();
 

@@ -57,6 +57,23 @@ public enum Check {
         }
     },
 
+    /** Only clients that race for one comment may be rejected, because it is hidden, gone or has changed. */
+    AVAILABILITY("no request fails behind a load balancer that follows /readyz and never retries") {
+        @Override
+        void check(IndexedHistory history, Verdict.Builder verdict) {
+            for (HistoryEvent.RequestEnded ended : history.all(HistoryEvent.RequestEnded.class)) {
+                boolean lostRace = ended.request().contains("/comments")
+                        && Set.of(403, 404, 409).contains(ended.status());
+                verdict.require(
+                        ended.status() / 100 == 2 || lostRace,
+                        "at %.1f s: %s: %s",
+                        ended.at() / 1e6,
+                        ended.request(),
+                        ended.status() == 0 ? "no response" : "status " + ended.status());
+            }
+        }
+    },
+
     /**
      * For each pair, the tap with the highest version wins, whether it is acknowledged or unknown. If no response
      * contained the register's version, the register's state must come from a tap that can win unobserved.
@@ -609,10 +626,12 @@ public enum Check {
         this.guarantee = guarantee;
     }
 
-    /** Returns the checks to report for a history, which include {@link #SPLITS} only if the run had cells. */
+    /** Returns the checks to report for a history, without those that concern another kind of run. */
     public static List<Check> of(IndexedHistory history) {
         return ALL.stream()
                 .filter(check -> check != SPLITS || history.hasCells())
+                .filter(check -> check != AVAILABILITY
+                        || !history.all(HistoryEvent.RequestEnded.class).isEmpty())
                 .toList();
     }
 

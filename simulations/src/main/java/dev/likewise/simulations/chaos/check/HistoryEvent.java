@@ -85,6 +85,13 @@ public sealed interface HistoryEvent {
             implements HistoryEvent {}
 
     /**
+     * Any request of a client, in a run in which none may fail.
+     *
+     * @param status the HTTP status; 0 without a response
+     */
+    record RequestEnded(String request, int status, long at) implements HistoryEvent {}
+
+    /**
      * The counts of all nodes at about the same time. The report plots them, and no check reads them.
      *
      * @param at when the requests were sent

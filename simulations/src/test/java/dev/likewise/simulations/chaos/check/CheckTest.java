@@ -39,6 +39,7 @@ class CheckTest {
                 new HistoryEvent.CountPushed("us-1", "us", "p", 5 * SECOND, 1),
                 new HistoryEvent.CountPushed("us-1", "us", "p", 6 * SECOND, 2),
                 new HistoryEvent.Watch("us-1", "us", "p", 0, 9 * SECOND, true),
+                new HistoryEvent.RequestEnded("POST /v1/posts/p/likes", 201, SECOND),
                 new HistoryEvent.Follow("follower", false),
                 change("us:0.1.0", "p", "u1", true, V1),
                 change("eu:0.1.0", "p", "u2", true, V2),

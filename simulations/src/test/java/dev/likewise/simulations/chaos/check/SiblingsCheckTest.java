@@ -65,6 +65,22 @@ class SiblingsCheckTest {
     }
 
     @Test
+    void onlyALostRaceForACommentMayBeRejectedInARollout() {
+        assertThat(broken(
+                                Check.AVAILABILITY,
+                                new HistoryEvent.RequestEnded("POST /likes", 201, 0),
+                                new HistoryEvent.RequestEnded("POST /likes", 0, 0),
+                                new HistoryEvent.RequestEnded("GET /likes", 404, 0),
+                                new HistoryEvent.RequestEnded("PUT /comments/c", 404, 0),
+                                new HistoryEvent.RequestEnded("PUT /comments/c", 503, 0))
+                        .lines())
+                .containsExactly(
+                        "at 0.0 s: POST /likes: no response",
+                        "at 0.0 s: GET /likes: status 404",
+                        "at 0.0 s: PUT /comments/c: status 503");
+    }
+
+    @Test
     void regionDurableTapMustSurviveTheLossOfItsHomeDisk() {
         assertThat(broken(Check.WINNERS, like(ONE, "region"), loss(ONE), GONE)).contains("is gone");
         assertThat(broken(Check.WINNERS, like(ONE, "node"), loss(ONE), GONE)).isEmpty();

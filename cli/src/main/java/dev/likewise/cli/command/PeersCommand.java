@@ -47,8 +47,7 @@ public final class PeersCommand extends ClientCommand {
     }
 
     private static Table table(List<Peer> peers) {
-        Table table = new Table(
-                "PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT");
+        Table table = new Table("PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT");
         peers.forEach(peer -> table.row(
                 peer.replica(),
                 peer.isUp() ? "up, version " + peer.version() + ", protocol " + peer.protocol() : state(peer),

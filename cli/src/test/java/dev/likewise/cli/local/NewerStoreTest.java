@@ -86,7 +86,9 @@ class NewerStoreTest {
         assertThat(after.keySet()).as(command).isEqualTo(before.keySet());
         assertThat(after.keySet()).as(command).allMatch(file -> after.get(file).equals(before.get(file)));
         assertThat(run.err()).as(command).contains(error);
-        assertThat(run.exitCode()).as(command).isEqualTo(command.startsWith("node") ? ExitCode.TEMPORARY : ExitCode.USAGE);
+        assertThat(run.exitCode())
+                .as(command)
+                .isEqualTo(command.startsWith("node") ? ExitCode.TEMPORARY : ExitCode.USAGE);
     }
 
     private Map<Path, String> files() throws IOException {

@@ -73,7 +73,7 @@ class GoldenWireTest {
     private static final RegisterKey COMMENT = new RegisterKey(new Subject(Relation.COMMENT, "post"), "c1");
     private static final ExpectedText DELTAS = ExpectedText.of("golden/deltas.txt");
     private static final ExpectedText FRAMES = ExpectedText.of("golden/frames.txt");
-    private static final String CALLS = """
+    static final String CALLS = """
             protocol: 1 until_nanos: -5
             calls { id: 1 to: 4294967296 after: 7 tap { user: "user" tap { subject: "post" like: true reaction: 2 } } }
             calls { id: 2 from: 1 to: 9 write { key: "%s" tap { like: true } date: 7 recorded: true } }
@@ -87,7 +87,7 @@ class GoldenWireTest {
             calls { id: 10 applied: "post" }
             calls { id: 11 has_data: true }
             """;
-    private static final String REPLIES = """
+    static final String REPLIES = """
             status { protocol: 1 min_protocol: 1 version: "1.0.0" cell: "main" replica: "eu/eu-1/k3" nanos: -9
                      not_ready: "stopping" tap_age_limit_millis: 86400000 as_of_micros: 1800000000000000 behind: "us"
                      lag_millis { key: "us" value: 3 } members: "%3$s" shared_settings { key: "auth" value: "jwt" } }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "peers",
         description = "Shows a node's links: state, the peer's lag in deltas and seconds, round trip, clock"
-                + " offset, and bytes since the link came up.",
+                + " offset, bytes since the link came up, the peer's version, and the negotiated protocol.",
         footer = {
             "",
             "Examples:",
@@ -50,7 +50,7 @@ public final class PeersCommand extends ClientCommand {
         Table table = new Table("PEER", "STATE", "DELTAS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT");
         peers.forEach(peer -> table.row(
                 peer.replica(),
-                state(peer),
+                peer.isUp() ? "up, version " + peer.version() + ", protocol " + peer.protocol() : state(peer),
                 peer.isIdentified() ? peer.lagDeltas() : "?",
                 peer.isIdentified() ? String.format(Locale.ROOT, "%,.1f", peer.lagSeconds()) : "?",
                 peer.roundTripUs() < 0 ? "?" : millis("%.1f ms", peer.roundTripUs()),

@@ -50,7 +50,7 @@ class SoakTest {
         BenchOptions options = new BenchOptions();
         options.dir = dir;
         Map<String, List<Long>> mebibytes = new TreeMap<>();
-        try (Testbed testbed = new Testbed(options, System.out::println)) {
+        try (Testbed testbed = new Testbed(options, SoakTest::log)) {
             IdentityProvider provider = testbed.identityProvider();
             List<String> settings = new ArrayList<>(List.of(provider.settings()));
             LenientSettings.NODE.forEach((name, value) -> settings.add(name + "=" + value));
@@ -73,7 +73,7 @@ class SoakTest {
                     mebibytes.computeIfAbsent(name, first -> new ArrayList<>()).add(size);
                     line.append(", ").append(name).append(' ').append(size);
                 });
-                System.out.println(line);
+                log(line.toString());
             }
         }
         if (MINUTES >= LEVEL_AFTER_MINUTES) {
@@ -83,10 +83,14 @@ class SoakTest {
         }
     }
 
+    private static void log(String line) {
+        System.out.println(line);
+    }
+
     /** Each user likes eight posts, taps the last one again, and then removes that like. All posts are checked. */
     private static Traffic sessions() {
         return new Traffic(Traffic.CHECKED_POSTS_MAX) {
-            private final Map<Tap, Integer> lastPost = new IdentityHashMap<>();
+            private final IdentityHashMap<Tap, Integer> lastPost = new IdentityHashMap<>();
 
             @Override
             void draw(Tap tap) {

@@ -52,6 +52,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,14 +93,40 @@ class LinkTest implements WebSocket.Listener {
     }
 
     private CallReply call(long untilNanos, Call.Builder call) throws Exception {
-        Calls calls =
-                Calls.newBuilder().setUntilNanos(untilNanos).addCalls(call).build();
+        Calls calls = Calls.newBuilder()
+                .setProtocol(1)
+                .setUntilNanos(untilNanos)
+                .addCalls(call)
+                .build();
         socket.sendBinary(ByteBuffer.wrap(calls.toByteArray()), true).join();
         Replies replies = next();
         while (replies.getRepliesCount() == 0) {
             replies = next();
         }
         return replies.getReplies(0);
+    }
+
+    @Test
+    void nodeClosesTheLinkOfAGatewayThatChoosesAnUnknownProtocol(@TempDir Path dir) throws Exception {
+        try (TestCells cells = new TestCells(dir)) {
+            Node node = cells.cell("a", "us").get("us");
+            URI uri = URI.create(TestCells.adminUrl(node).replace("http", "ws") + CellFrames.PATH);
+            socket = HttpClient.newHttpClient()
+                    .newWebSocketBuilder()
+                    .buildAsync(uri, this)
+                    .join();
+            int unknown = next().getStatus().getProtocol() + 1;
+
+            socket.sendBinary(
+                            ByteBuffer.wrap(Calls.newBuilder()
+                                    .setProtocol(unknown)
+                                    .build()
+                                    .toByteArray()),
+                            true)
+                    .join();
+
+            Awaitility.await().until(socket::isInputClosed);
+        }
     }
 
     @Test

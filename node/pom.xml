@@ -371,6 +371,7 @@
                 <include>dev/likewise/node/redis/RedisSocket*</include>
                 <include>dev/likewise/node/runtime/store/Tampering*</include>
                 <include>dev/likewise/node/runtime/store/StoreFiles*</include>
+                <include>dev/likewise/node/runtime/store/StoreFormats*</include>
               </includes>
               <excludes>
                 <exclude>**/*Test.class</exclude>

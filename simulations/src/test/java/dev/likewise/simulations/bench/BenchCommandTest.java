@@ -161,7 +161,7 @@ class BenchCommandTest {
     }
 
     /** The nodes start through the launcher, whose jar Maven packages only after these tests. */
-    private static void assumePackaged() {
+    static void assumePackaged() {
         assumeTrue(
                 Files.exists(ROOT.resolve("simulations/target/likewise-simulations.jar")),
                 "the launcher needs 'mvn package'");

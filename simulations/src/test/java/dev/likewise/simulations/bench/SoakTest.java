@@ -47,6 +47,7 @@ class SoakTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void countsStayExactAndMemoryLevelsOff() throws IOException {
         Prerequisites.program("openssl", "openssl");
+        BenchCommandTest.assumePackaged();
         BenchOptions options = new BenchOptions();
         options.dir = dir;
         Map<String, List<Long>> mebibytes = new TreeMap<>();

@@ -22,7 +22,7 @@ public final class Cors {
     private static final String ANY = "*";
     private static final String EXPOSED = "Date, Likewise-Session, Likewise-Region, Likewise-Node, ETag, Retry-After,"
             + " Preference-Applied, Idempotent-Replayed, Likewise-Cursor, Likewise-More, Likewise-Behind-Cursor,"
-            + " Likewise-Missing-Cells, Likewise-Unreadable-Rows, WWW-Authenticate, Allow, X-Request-Id";
+            + " Likewise-Missing-Cells, Likewise-Unreadable-Rows, Likewise-Caller, WWW-Authenticate, Allow, X-Request-Id";
     private static final HeaderBlock PREFLIGHT = HeaderBlock.of(
             "Access-Control-Allow-Methods",
             "GET, HEAD, POST, PUT, PATCH, DELETE",

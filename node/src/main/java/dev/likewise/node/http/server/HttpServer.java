@@ -352,6 +352,17 @@ public final class HttpServer implements AutoCloseable {
             }
         }
 
+        /** Netty would log a warning, which any stranger can cause at will. */
+        @Override
+        protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
             super.userEventTriggered(ctx, event);

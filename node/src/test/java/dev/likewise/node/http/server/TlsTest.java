@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.config.Limits.Timeouts;
+import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.testing.Http2Client;
 import dev.likewise.node.testing.RawClient;
@@ -20,6 +21,7 @@ import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -265,6 +267,23 @@ public class TlsTest {
         }
         try (RawClient client = running.raw()) {
             assertThat(client.send(Http2Client.PREFACE).response().status()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void abandonedHandshakesLogNoWarning() throws Exception {
+        InetSocketAddress address = running.http.httpAddress();
+        try (CapturedLog log = new CapturedLog()) {
+            for (int i = 0; i < 6; i++) {
+                try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+                    socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
+                    socket.shutdownOutput();
+                    socket.getInputStream().readAllBytes();
+                }
+            }
+            assertThat(get(HttpClient.Version.HTTP_1_1, address, "/v1/ping").statusCode())
+                    .isLessThan(300);
+            assertThat(log.lines()).noneMatch(line -> line.contains("handshake failed"));
         }
     }
 

@@ -21,6 +21,7 @@ import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.runtime.disk.DataHome;
 import dev.likewise.node.runtime.disk.DiskException;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
+import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.link.LinkDriver.Successor;
@@ -100,13 +101,14 @@ public final class Node implements AutoCloseable {
      * Creates the data directory of a new cluster's first node, which then starts without the setting {@code bootstrap}.
      * Blocks; durable on return.
      *
-     * @throws StartException if the directory is not empty or not writable
+     * @throws StartException if the directory belongs to a cluster, or is in use or not writable
      * @throws StoreException if the disk fails
      */
     public static void initialize(NodeConfig config) {
-        if (RocksNodeStore.exists(config.data())) {
+        if (RocksNodeStore.exists(config.data())
+                && !DataDirectory.members(config.data()).cluster().isNone()) {
             throw new StartException(
-                    "data: '" + config.data() + "' is already initialized: start the node without --init", null);
+                    "data: '" + config.data() + "' already belongs to a cluster: start the node without --init", null);
         }
         try {
             new DataHome(config.with("bootstrap", "true"))

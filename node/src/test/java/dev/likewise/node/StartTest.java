@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
@@ -22,6 +23,30 @@ class StartTest {
     @Test
     void emptyDirectoryRequiresBootstrapOrPeers() {
         assertRejected(config().with("bootstrap"), "is empty (expected: --bootstrap");
+    }
+
+    @Test
+    void nodesThatWereStartedTooEarlyFormAClusterOnceOneIsInitialized() {
+        String euAddress = "127.0.0.1:" + FreePorts.next();
+        String usAddress = "127.0.0.1:" + FreePorts.next();
+        NodeConfig eu = config().with("bootstrap").with("gossip", euAddress).with("peer", euAddress, usAddress);
+        NodeConfig us = eu.with("region", "us").with("data", dir + "/us").with("gossip", usAddress);
+        try (Node other = Node.start(us)) {
+            try (Node early = Node.start(eu)) {
+                await().until(() -> other.view().members().active().size() == 2);
+                assertThat(early.view().notReady()).isPresent();
+                assertThatExceptionOfType(StartException.class)
+                        .isThrownBy(() -> Node.initialize(eu))
+                        .withMessageContaining("in use");
+            }
+
+            Node.initialize(eu);
+
+            try (Node first = Node.start(eu)) {
+                await().until(() -> first.view().notReady().isEmpty()
+                        && other.view().notReady().isEmpty());
+            }
+        }
     }
 
     @Test

@@ -66,9 +66,9 @@ public record Settings(
                     name = "bootstrap",
                     agree = LOCAL,
                     value = "false",
-                    help = "Start a new cluster if the data directory is empty. A node with peers joins the first"
-                            + " one that has data, and starts a cluster only after it has met all of them. Ignored if"
-                            + " the directory contains data.")
+                    help = "Start a new cluster if this node has never joined one. A node with peers joins the first"
+                            + " one that has data, and starts a cluster only after it has met all of them. Ignored"
+                            + " afterward.")
             boolean bootstrap,
 
             @Setting(

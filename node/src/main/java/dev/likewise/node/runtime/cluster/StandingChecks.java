@@ -178,8 +178,8 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
     private HealthIssue noDonor(String awaited) {
         String advice;
         if (cluster().isNone()) {
-            advice =
-                    "Give it a running --peer that has the data. To start a new cluster instead, empty its directory and add --bootstrap.";
+            advice = "Give it a running --peer that has the data. To start a new cluster instead, stop one node"
+                    + " and run 'likewise node --init' with its settings, or restart it with --bootstrap.";
         } else if (canJoin()) {
             advice = "If the cluster that it has met replaces its own, join that one.";
         } else if (awaited.isEmpty() && !standing.damaged().isEmpty()) {

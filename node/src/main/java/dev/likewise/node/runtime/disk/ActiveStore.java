@@ -98,7 +98,7 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
             case BOOTSTRAP ->
                 Optional.of("joining: this node is empty and has not reached a peer with data; a new cluster starts"
                         + " once its nodes have met all their peers, so start those that 'likewise cluster peers'"
-                        + " shows as down, or remove them from --peer");
+                        + " shows as down; remove an address from --peer only if it has never had a node");
         };
     }
 

@@ -75,6 +75,9 @@ public final class DataHome {
             RocksNodeStore store = unusable.isPresent() ? openStandIn(unusable.get()) : openOrStandIn();
             try {
                 requireOwn(store.identity().replica(), "");
+                if (config.bootstrap() && startMode() == StartMode.JOINING && hasNeverJoined(store)) {
+                    files.markBootstrap();
+                }
                 foundClusterIfAlone(store);
                 // Only now is the directory known to be ours. Kubernetes widens its permissions for fsGroup.
                 Stream.of(config.data(), config.data().resolve("db"), files.quarantineRoot())
@@ -255,6 +258,11 @@ public final class DataHome {
     /** Durably records damage to the store, so that a restart does not hide it. Throws {@link UncheckedIOException}. */
     public synchronized void markDamaged(String damage) {
         files.write(DataFiles.DAMAGED, List.of(damage));
+    }
+
+    /** Such a store is as good as an empty directory. Replacing it would leave its peers waiting for its replica. */
+    private boolean hasNeverJoined(RocksNodeStore store) {
+        return !onStandIn && store.members().cluster().isNone() && !Files.exists(files.quarantineRoot());
     }
 
     /** A bootstrap node that has never had any peers has nobody to wait for. */

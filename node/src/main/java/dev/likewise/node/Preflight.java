@@ -15,6 +15,7 @@ import dev.likewise.node.runtime.disk.DiskException;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.runtime.peer.PeerSettings;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsKeyPair;
 import dev.likewise.node.service.FilterHook;
 import dev.likewise.node.telemetry.Tracing;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +44,8 @@ public final class Preflight {
     /**
      * Checks the keys, certificates, addresses and data directory of a node, but not whether they are in use.
      *
-     * @return the {@link #warnings(NodeConfig)}, and why the identity provider's keys cannot be fetched
+     * @return the {@link #warnings(NodeConfig)}, expiring certificates, and why the identity provider's keys cannot be
+     *     fetched
      * @throws StartException as {@link Node#start} would
      */
     public static List<String> check(NodeConfig config) {
@@ -50,7 +54,18 @@ public final class Preflight {
             new DataHome(config).check();
             requireLocal(config.api().ports());
             requireLocal("gossip", config.settings().node().gossip());
-            return withProvider(warnings(config), config.api());
+            List<String> warnings = new ArrayList<>(warnings(config));
+            ApiSettings.TlsSettings tls = config.api().tls();
+            for (Optional<TlsFiles> files : List.of(
+                    tls.http(), tls.admin(), config.settings().gossipTls().files())) {
+                if (files.isPresent()) {
+                    TlsKeyPair.read(files.get())
+                            .term()
+                            .warning(Clock.systemUTC().instant())
+                            .ifPresent(warnings::add);
+                }
+            }
+            return withProvider(warnings, config.api());
         } catch (IOException | DiskException e) {
             throw new StartException(e.getMessage(), e);
         }
@@ -109,7 +124,7 @@ public final class Preflight {
     /** Returns the problems of this machine that a node's health does not cover, each with its remedy. */
     public static List<String> warnings(NodeConfig config) {
         int files = config.api().limits().connectionsMax() + StoreSettings.OPEN_FILES_MAX;
-        return Stream.of(tooFewFiles(files), volatileDisk(config.data().toAbsolutePath()))
+        return Stream.of(tooFewFiles(files), volatileDisk(config.data().toAbsolutePath()), unknownUrl(config.api()))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -125,6 +140,22 @@ public final class Preflight {
                         + " tokens: set jwt-cache-file to a file in a writable directory");
         return Stream.concat(tooFewFiles(config.api().limits().connectionsMax()).stream(), noKeyCache.stream())
                 .toList();
+    }
+
+    private static Optional<String> unknownUrl(ApiSettings api) {
+        Optional<TlsFiles> tls = api.tls().http();
+        try {
+            if (tls.isEmpty()
+                    || api.ports().advertiseHttp().isPresent()
+                    || api.ports().http().getAddress().isLoopbackAddress()
+                    || tls.get().onlyHost().isPresent()) {
+                return Optional.empty();
+            }
+            return Optional.of("The public certificate does not name exactly one host, so clients may be unable to"
+                    + " fail over to this region: set advertise-http to its public URL");
+        } catch (IOException e) {
+            return Optional.of(e.getMessage());
+        }
     }
 
     private static Optional<String> tooFewFiles(int needed) {

@@ -93,7 +93,7 @@ class CertificatesCommandTest {
     }
 
     @Test
-    void aMissingKeyDoesNotReplaceTheAuthority() throws IOException {
+    void anUnusableAuthorityIsNeitherUsedNorReplaced() throws IOException {
         succeed("certificates --cluster prod --dir DIR eu/a=a");
         X509Certificate authority = certificate("ca.pem");
         Files.delete(dir.resolve("ca.key"));
@@ -102,6 +102,15 @@ class CertificatesCommandTest {
 
         assertThat(run.err()).contains("ca.key does not exist");
         assertThat(certificate("ca.pem")).isEqualTo(authority);
+        Files.delete(dir.resolve("ca.pem"));
+        assertThat(CommandRun.of(words("certificates --cluster prod --dir DIR eu/b=b"))
+                        .err())
+                .contains("but no ca.pem");
+        Files.copy(dir.resolve("eu/a/node.pem"), dir.resolve("ca.pem"));
+        Files.copy(dir.resolve("eu/a/node.key"), dir.resolve("ca.key"));
+        assertThat(CommandRun.of(words("certificates --cluster prod --dir DIR eu/b=b"))
+                        .err())
+                .contains("is not a CA's");
         assertThat(dir.resolve("eu/b")).doesNotExist();
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.node.security.TestAuthority;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,8 +111,31 @@ class CheckOptionTest {
         List<String> before = files();
         CommandRun again = CommandRun.of(words(node + " --init"));
         assertThat(again.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(again.err()).contains("already initialized");
+        assertThat(again.err()).contains("already belongs to a cluster");
         assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
+    void anExpiredCertificatePassesWithAWarning() throws IOException {
+        String node = servingWith(new TestAuthority("ca").issueExpired());
+
+        assertThat(assertPasses(node).out()).contains("expired at").doesNotContain("advertise-http");
+    }
+
+    @Test
+    void aCertificateWithoutOneHostAsksForTheAdvertisedUrl() throws IOException {
+        String node = servingWith(new TestAuthority("ca").issue("spiffe://c/us"));
+
+        assertThat(assertPasses(node).out()).contains("set advertise-http");
+        assertThat(assertPasses(node + " --advertise-http https://us.example").out())
+                .doesNotContain("advertise-http");
+    }
+
+    private String servingWith(TestAuthority.Issued issued) throws IOException {
+        Files.writeString(dir.resolve("cert"), issued.certificate());
+        Files.writeString(dir.resolve("key"), issued.key());
+        return NODE.replace("--http 127.0.0.1:0", "--http 0.0.0.0:0")
+                + " --auth visitor --tls-cert-file DIR/cert --tls-key-file DIR/key";
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.likewise.node.security.TlsFiles.PemFile;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A private certificate authority for the nodes of a cluster, stored as {@code ca.pem} and {@code ca.key}. Java has no
@@ -56,10 +59,25 @@ public final class CertificateAuthority {
         if (files.paths().stream().anyMatch(Files::exists)) {
             return false;
         }
+        if (hasIssued()) {
+            throw new IOException(directory + " has the certificates of nodes, but no ca.pem and ca.key: restore"
+                    + " these, or use another directory for a new authority");
+        }
         // Differs from the name of an earlier authority, with which this one shares a file during a rotation.
         String name = "Likewise " + cluster + " " + UUID.randomUUID().toString().substring(0, 8);
         generate(Optional.empty(), name, AUTHORITY_DAYS, List.of("bc:c=ca:true", "ku:c=keyCertSign"), files);
         return true;
+    }
+
+    private boolean hasIssued() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (Stream<Path> found = Files.find(directory, 3, (file, attributes) -> file.endsWith("node.pem"))) {
+            return found.findAny().isPresent();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     /**
@@ -73,10 +91,25 @@ public final class CertificateAuthority {
                 .map(host -> (isAddress(host) ? ",ip:" : ",dns:") + host)
                 .collect(Collectors.joining("", "san=uri:spiffe://" + cluster + "/" + region, ""));
         List<String> extensions = List.of(names, "ku:c=digitalSignature", "eku=serverAuth,clientAuth");
+        TlsKeyPair authority = TlsKeyPair.read(files);
+        if (authority.chain()[0].getBasicConstraints() < 0
+                || !isCurrent(authority.chain()[0])) {
+            throw files.certificates()
+                    .invalid("has expired or is not a CA's", "a valid CA; another directory gets a new one", null);
+        }
         TlsFiles node = pair(target, "node");
-        generate(Optional.of(TlsKeyPair.read(files)), "Likewise node in " + region, days, extensions, node);
+        generate(Optional.of(authority), "Likewise node in " + region, days, extensions, node);
         PrivateFiles.replace(target.resolve("ca.pem"), files.certificates().bytes());
         return TlsKeyPair.read(node).term().until();
+    }
+
+    private static boolean isCurrent(X509Certificate certificate) {
+        try {
+            certificate.checkValidity();
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 
     private static TlsFiles pair(Path directory, String name) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +61,11 @@ public record CertificateValidity(PemFile file, Instant from, Instant until) imp
                     Formats.duration((double) left));
             check.warn(expiryWarning(now));
         }
+    }
+
+    /** Returns a warning with its remedy, if the certificate has expired or is about to. */
+    public Optional<String> warning(Instant now) {
+        return isExpiring(now) ? Optional.of(expiryWarning(now)) : Optional.empty();
     }
 
     boolean isExpiring(Instant now) {

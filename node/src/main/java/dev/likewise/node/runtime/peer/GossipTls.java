@@ -20,9 +20,11 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
@@ -77,6 +79,15 @@ final class GossipTls implements Monitored, AutoCloseable {
                             null);
         }
         X509Certificate[] authorities = files.authorities().certificates("certificates of authorities in PEM");
+        // Open links would hide this mistake until the next restart of any node.
+        if (Stream.of(pair.chain()).noneMatch(certificate -> isSignedByAny(certificate, authorities))) {
+            throw files.own()
+                    .certificates()
+                    .invalid(
+                            "is not from a CA in " + files.authorities().path(),
+                            "a certificate from the cluster's CA; to replace the CA, add the new one there first",
+                            null);
+        }
         try {
             return new Contexts(
                     builder(SslContextBuilder.forServer(pair.key(), pair.chain()), authorities)
@@ -88,6 +99,18 @@ final class GossipTls implements Monitored, AutoCloseable {
         } catch (SSLException e) {
             throw files.own().certificates().invalid("cannot be used", "a usable certificate", e);
         }
+    }
+
+    /** Ignores dates, because a node with an expired certificate can still serve its own region. */
+    private static boolean isSignedByAny(X509Certificate certificate, X509Certificate[] authorities) {
+        return Stream.of(authorities).anyMatch(authority -> {
+            try {
+                certificate.verify(authority.getPublicKey());
+                return true;
+            } catch (GeneralSecurityException e) {
+                return certificate.equals(authority);
+            }
+        });
     }
 
     private static SslContextBuilder builder(SslContextBuilder begun, X509Certificate[] authorities) {

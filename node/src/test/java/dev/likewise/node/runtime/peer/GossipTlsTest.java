@@ -186,12 +186,19 @@ class GossipTlsTest {
     @Test
     void certificateFromAnUntrustedCaIsRejectedOnBothSides() {
         TestNode there = startEu();
-        TestNode here = start("us/us-1/b", Optional.of(files("us", usFromUntrustedCa, ours)), there.address);
+        TestNode here = start(
+                "us/us-1/b", Optional.of(files("us", usFromUntrustedCa, ours + untrustedCaCertificate)), there.address);
 
         awaitRejection(there, "the other side presented no certificate from a CA in gossip-tls-ca-file");
         awaitRejection(here, "the other side does not accept our certificate");
         awaitReason(here, "does not accept our certificate");
         assertNeverConnected(here, there);
+    }
+
+    @Test
+    void ownCertificateFromAnotherCaIsUnusable() {
+        assertThatThrownBy(() -> GossipTls.requireUsable(files("us", usFromUntrustedCa, ours)))
+                .hasMessageContaining("us-cert.pem is not from a CA in");
     }
 
     @Test
@@ -319,7 +326,7 @@ class GossipTlsTest {
     @Test
     void newCertificateIsLoadedWithoutARestart() {
         TestNode there = startEu();
-        GossipTlsFiles files = files("us", usFromUntrustedCa, ours);
+        GossipTlsFiles files = files("us", usFromUntrustedCa, ours + untrustedCaCertificate);
         TestNode here = start("us/us-1/b", Optional.of(files), there.address);
         awaitRejection(here, "does not accept our certificate");
 

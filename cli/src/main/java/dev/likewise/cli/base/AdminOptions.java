@@ -56,7 +56,10 @@ public final class AdminOptions {
     public AdminClient onlyClient(String reason) {
         List<AdminClient> nodes = clients();
         if (nodes.size() > 1) {
-            throw Failure.usage(reason + ": specify --admin once");
+            throw Failure.usage(reason + ": specify --admin once"
+                    + (urls.isEmpty()
+                            ? ", such as --admin " + nodes.get(0).url() + ", since LIKEWISE_ADMIN has several"
+                            : ""));
         }
         return nodes.get(0);
     }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         name = "wait",
         description =
                 "Waits until all given nodes are running, have joined the same cluster and have equal digests for all shards."
-                        + " After --timeout (default: 30s) it shows the differences and exits with status 1.",
+                        + " After --timeout (default: 30s) it shows the differences and exits with status 1, or 3 if a node is unreachable.",
         footer = {
             "",
             "Examples:",

@@ -1,10 +1,10 @@
 package dev.likewise.node.telemetry;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.node.telemetry.Health.Step;
 
 /**
- * How an operator reaches one node. Commands are meant to run on the node's own machine, because its admin port and
- * token file may not be accessible from elsewhere.
+ * How an operator reaches one node.
  *
  * @param node {@code region/node}
  * @param admin the URL of the admin port
@@ -17,8 +17,18 @@ public record Machine(String node, String admin, String options, Step start) {
         return new Step("On " + node + ", " + reason, command);
     }
 
-    /** Returns a step that runs a {@code likewise} command against this node. */
+    /**
+     * Returns a step that runs a {@code likewise} command against this node. It belongs on the node's own machine unless
+     * the admin port listens on one address of a network: loopback and a guessed host name may not work elsewhere.
+     */
     public Step likewise(String reason, String words) {
-        return shell(reason, Formats.program() + " " + words + " " + options);
+        return admin.matches("https?://([0-9.]+|\\[.*]):[0-9]+") && !HostPort.isLoopback(admin.split("//")[1])
+                ? new Step("For " + node + ", on a machine with your token, " + reason, command(words))
+                : shell(reason, command(words));
+    }
+
+    /** Returns a {@code likewise} command with the options for this node. */
+    public String command(String words) {
+        return Formats.program() + " " + words + " " + options;
     }
 }

@@ -162,9 +162,11 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
             List<Step> steps = new ArrayList<>(List.of(check.machine().shell("list the quarantined stores:", salvage)));
             recovery.importFile().ifPresent(file -> {
                 steps.add(check.machine()
-                        .likewise(
+                        .shell(
                                 "accept these writes, although users may have removed some elsewhere:",
-                                "import " + Formats.path(file) + (recovery.needsForce() ? " --force" : "")));
+                                check.machine()
+                                        .command("import " + Formats.path(file)
+                                                + (recovery.needsForce() ? " --force" : ""))));
                 steps.add(check.machine()
                         .shell(
                                 "then remove the store, if its report lists nothing else:",

@@ -2,7 +2,6 @@ package dev.likewise.replication.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.Message.Builder;
 import com.google.protobuf.TextFormat;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.ReplicaId;
@@ -103,7 +102,7 @@ class FrozenWireTest {
         });
     }
 
-    private static void assertDecodes(Path file, Builder builder) throws IOException {
+    private static void assertDecodes(Path file, com.google.protobuf.Message.Builder builder) throws IOException {
         for (Sample sample : samples(file)) {
             TextFormat.merge(sample.decoded(), builder.clear());
             Object expected = builder.build();

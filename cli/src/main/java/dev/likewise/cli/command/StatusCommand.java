@@ -353,6 +353,16 @@ public final class StatusCommand extends ClientCommand {
                     .map(NodeHealth::replica)
                     .toList();
             if (covered.addAll(reporting) || reporting.isEmpty()) {
+                String running = health.nodes().stream()
+                        .filter(node -> !node.reporting() && reached.contains(node.replica()))
+                        .map(NodeHealth::node)
+                        .collect(Collectors.joining(", "));
+                if (!running.isEmpty()) {
+                    String finding = "Running, but without contact to " + health.seenBy() + ": " + running + ".";
+                    output.verdict(false, Text.printable(finding));
+                    output.line(
+                            "'likewise cluster peers' shows whether a network partition or a rejection is the cause.");
+                }
                 print(health, reached, output);
             }
         }

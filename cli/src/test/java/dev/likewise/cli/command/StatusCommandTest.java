@@ -222,6 +222,26 @@ public class StatusCommandTest {
     }
 
     @Test
+    void nodeThatRespondsOnlyToTheCommandIsReportedAsRunning() {
+        health = Reply.json(HEALTH.replace("[{\"node\":", """
+                [{"node":"ap/ap-1","replica":"ap/ap-1/0d","level":"critical","state":"","reporting":false,"admin":""},
+                 {"node":"""));
+        try (FakeNode ap = new FakeNode("ap")) {
+            ap.responding(request -> request.path().equals("/v1/admin/status")
+                    ? Reply.json(STATUS.formatted("true", "", 0).replace("us/us-1/0c", "ap/ap-1/0d"))
+                    : respond(request));
+
+            assertThat(CommandRun.of("status", "--admin", us.url(), "--admin", ap.url())
+                            .out())
+                    .containsOnlyOnce("Running, but without contact to us/us-1: ap/ap-1.")
+                    .contains("network partition");
+        }
+        assertThat(CommandRun.of("status", "--admin", us.url(), "--admin", us.url())
+                        .out())
+                .doesNotContain("Running");
+    }
+
+    @Test
     void metricsAreShown() {
         metrics = Reply.json(METRICS.replace("null", "4096"));
 

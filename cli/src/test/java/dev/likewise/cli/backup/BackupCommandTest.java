@@ -103,6 +103,10 @@ class BackupCommandTest {
         TestCluster.awaitTotals(200, eu);
         await().until(() -> eu.view().notReady().isEmpty());
         Path ofEurope = backUp(eu, "");
+        // Retention spares every backup from after the time up to which us has the writes of eu.
+        Instant joined = Instant.now();
+        await().until(() -> us.view().freshness().stalenessMillis().containsKey("eu")
+                && us.view().freshness().asOf().isAfter(joined));
         Path expired = earlier(first, Duration.ofDays(8), "us-2", "backup", "db/7.sst");
         Path annotated = earlier(first, Duration.ofDays(9), "us-1", "backup", "db/7.sst", "notes.txt");
         Path recent = earlier(first, Duration.ofDays(6), "us-1", "backup", "db/7.sst");

@@ -140,12 +140,70 @@
       </dependency>
       <dependency>
         <groupId>dev.likewise</groupId>
-        <artifactId>likewise-node</artifactId>
+        <artifactId>likewise-node-base</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.likewise</groupId>
-        <artifactId>likewise-node</artifactId>
+        <artifactId>likewise-node-base</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-engine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-http</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-likes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-likes</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-features</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-node-server</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

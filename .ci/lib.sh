@@ -103,7 +103,7 @@ run_tests() {
     local reports=surefire-reports-$1 status=0
     shift
     install python3 python3
-    rm -rf {.,clients}/*/target/"$reports"
+    rm -rf {.,clients,node}/*/target/"$reports"
     maven -Dmaven.test.failure.ignore "-Dtest.reports=$reports" "$@" || status=$?
     .ci/check-reports --failures "$reports" && return "$status"
 }

@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>dev.likewise</groupId>
-      <artifactId>likewise-node</artifactId>
+      <artifactId>likewise-node-server</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.likewise</groupId>
@@ -218,9 +218,23 @@
         </dependency>
         <dependency>
           <groupId>dev.likewise</groupId>
-          <artifactId>likewise-node</artifactId>
+          <artifactId>likewise-node-base</artifactId>
           <type>test-jar</type>
-          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-node-engine</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-node-http</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-node-server</artifactId>
+          <type>test-jar</type>
         </dependency>
         <dependency>
           <groupId>com.deque.html.axe-core</groupId>

@@ -102,14 +102,23 @@
       <dependencies>
         <dependency>
           <groupId>dev.likewise</groupId>
-          <artifactId>likewise-node</artifactId>
+          <artifactId>likewise-node-server</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>dev.likewise</groupId>
-          <artifactId>likewise-node</artifactId>
+          <artifactId>likewise-node-base</artifactId>
           <type>test-jar</type>
-          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-node-http</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-node-server</artifactId>
+          <type>test-jar</type>
         </dependency>
         <dependency>
           <groupId>io.netty</groupId>

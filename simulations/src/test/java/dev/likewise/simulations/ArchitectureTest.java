@@ -24,9 +24,9 @@ import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.net.Dialer;
 import dev.likewise.node.work.Supervisor;
+import dev.likewise.testkit.Repository;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.handler.codec.http.HttpClientCodec;
-import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.net.URLConnection;
@@ -44,13 +44,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Enforces one-way dependencies (crdt, replication, node, cli), and keeps the pure modules free of side effects. */
+/** Enforces the rules that the graph of Maven modules cannot express. */
 @AnalyzeClasses(packages = "dev.likewise", importOptions = ArchitectureTest.MainClasses.class)
 class ArchitectureTest {
     /** As a test class of their own, these rules would repeat the slow import of all classes in another JVM. */
@@ -66,11 +65,9 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static void everyModuleIsAnalyzed(JavaClasses classes) throws IOException {
-        List<Path> sources = Pattern.compile("<module>(.+)</module>")
-                .matcher(Files.readString(Path.of("..", "pom.xml")))
-                .results()
-                .map(module -> Path.of("..", module.group(1), "src/main/java"))
+    static void everyModuleIsAnalyzed(JavaClasses classes) {
+        List<Path> sources = Repository.modules().stream()
+                .map(module -> module.resolve("src/main/java"))
                 .toList();
 
         assertThat(sources)
@@ -81,51 +78,11 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule CRDT_DEPENDS_ON_NOTHING = classes()
-            .that()
-            .resideInAPackage("dev.likewise.crdt..")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("dev.likewise.crdt..", "java..");
-
-    @ArchTest
-    static final ArchRule REPLICATION_DEPENDS_ON_CRDT_AND_PROTOBUF = classes()
-            .that()
-            .resideInAPackage("dev.likewise.replication..")
-            .and()
-            .haveSimpleNameNotStartingWith("Broken")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("dev.likewise.crdt..", "dev.likewise.replication..", "com.google.protobuf..", "java..");
-
-    @ArchTest
-    static final ArchRule NODE_DOES_NOT_DEPEND_ON_ITS_CALLERS = noClasses()
-            .that()
-            .resideInAPackage("dev.likewise.node..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("dev.likewise.cli..", "dev.likewise.client..", "dev.likewise.simulations..");
-
-    @ArchTest
     static final ArchRule COMMON_UTILITIES_KNOW_NOTHING_OF_LIKEWISE = noClasses()
             .that()
             .resideInAPackage("dev.likewise.common..")
             .should()
             .dependOnClassesThat(oursExcept("common"));
-
-    @ArchTest
-    static final ArchRule THE_JAVA_CLIENT_DEPENDS_ONLY_ON_CRDT = noClasses()
-            .that()
-            .resideInAPackage("dev.likewise.client..")
-            .should()
-            .dependOnClassesThat(oursExcept("client", "crdt"));
-
-    @ArchTest
-    static final ArchRule INTEGRATIONS_DO_NOT_DEPEND_ON_THE_SERVER = noClasses()
-            .that()
-            .resideInAnyPackage("dev.likewise.kafka..", "dev.likewise.notifications..", "dev.likewise.testcontainers..")
-            .should()
-            .dependOnClassesThat(oursExcept("client", "crdt", "kafka", "notifications", "testcontainers"));
 
     @ArchTest
     static final ArchRule CLIENT_COMMANDS_USE_ONLY_THE_LINE_FORMAT_OF_THE_NODE = noClasses()
@@ -193,14 +150,6 @@ class ArchitectureTest {
                 || (type.getPackageName().matches("java.(lang|math|net|nio.file|time|util)")
                         && !type.isEquivalentTo(Runnable.class));
     }
-
-    @ArchTest
-    static final ArchRule CLI_DOES_NOT_DEPEND_ON_SIMULATIONS = noClasses()
-            .that()
-            .resideInAPackage("dev.likewise.cli..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("dev.likewise.simulations..");
 
     @ArchTest
     static final ArchRule ONLY_THE_SIMULATOR_USES_THE_STORE_IN_MEMORY = noClasses()
@@ -288,7 +237,7 @@ class ArchitectureTest {
                         "dev.likewise.node.service..",
                         "dev.likewise.node.feature..",
                         "dev.likewise.node.redis..",
-                        "dev.likewise.node.cells.gateway..",
+                        "dev.likewise.node.gateway..",
                         "dev.likewise.node.cells.link..",
                         "dev.likewise.node.ops.admin..")
                 .and(DescribedPredicate.describe(

@@ -1,8 +1,9 @@
 package dev.likewise.simulations;
 
-import static dev.likewise.simulations.Repository.ROOT;
+import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -35,71 +35,29 @@ abstract class PackageRules {
         }
     }
 
+    /** The module graph keeps features out of the layers below them. These packages share a module with features or lie above them. */
     @ArchTest
-    static final ArchRule LOWER_LAYERS_IMPORT_NO_FEATURE = noClasses()
+    static final ArchRule SHARED_PACKAGES_IMPORT_NO_FEATURE = noClasses()
             .that()
             .resideInAnyPackage(
-                    "dev.likewise.node.api..",
-                    "dev.likewise.node.runtime..",
-                    "dev.likewise.node.http..",
-                    "dev.likewise.node.host..",
                     "dev.likewise.node.cells..",
                     "dev.likewise.node.service..",
-                    "dev.likewise.node.config..",
+                    "dev.likewise.node.gateway",
                     "dev.likewise.node.ops..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(FEATURE + ".", "dev.likewise.node.redis..");
 
-    @ArchTest
-    static final ArchRule ONLY_THE_COMPOSITION_ROOT_IMPORTS_THE_LIKES_FEATURE = noClasses()
-            .that()
-            .resideOutsideOfPackages(FEATURE + "likes", "dev.likewise.node")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage(FEATURE + "likes")
-            .because("what features share belongs in node.service");
-
-    @ArchTest
-    static final ArchRule THE_RUNTIME_AND_THE_API_KNOW_NO_HTTP = noClasses()
-            .that()
-            .resideInAnyPackage("dev.likewise.node.api..", "dev.likewise.node.runtime..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "dev.likewise.node.http..", "dev.likewise.node.host..", "io.netty.handler.codec.http..");
-
     /** Erasure is the exception, because it must search and rewrite the store's files. */
     @ArchTest
     static final ArchRule FEATURES_REACH_THE_RUNTIME_ONLY_THROUGH_THE_API = noClasses()
             .that()
-            .resideInAnyPackage(
-                    FEATURE + ".",
-                    "dev.likewise.node.service..",
-                    "dev.likewise.node.http..",
-                    "dev.likewise.node.host..",
-                    "dev.likewise.node.redis..")
+            .resideInAnyPackage(FEATURE + ".", "dev.likewise.node.redis..", "dev.likewise.node.gateway..")
             .and()
             .resideOutsideOfPackage(FEATURE + "erasure")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("dev.likewise.node.runtime..");
-
-    /** Shared services use ports, whose local or remote implementations {@code SharedServices} selects. */
-    @ArchTest
-    static final ArchRule SHARED_SERVICES_DO_NOT_KNOW_THE_GATEWAY = noClasses()
-            .that()
-            .resideInAnyPackage(
-                    FEATURE + ".",
-                    "dev.likewise.node.service..",
-                    "dev.likewise.node.http..",
-                    "dev.likewise.node.host..",
-                    "dev.likewise.node.redis..")
-            .and()
-            .haveNameNotMatching(".*\\.(Gateway[^.]*|Remote[^.]*|SharedServices)")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("dev.likewise.node.cells.gateway");
 
     @ArchTest
     static final ArchRule ONLY_THE_COMPOSITION_ROOT_KNOWS_THE_METRICS_REGISTRY = noClasses()

@@ -18,10 +18,9 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.likewise.testkit.DynamicTestTimeout;
 import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
-import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -36,10 +35,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Keeps {@code mvn verify} fast and self-contained: what could make it slow or skip a test needs {@link Slow}. */
 class TestTiersTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
-    private static final List<String> MODULES =
-            List.of("crdt", "replication", "node", "clients/java", "clients/notifications", "cli", "simulations");
-
     /** Classes that skip a test or decide whether to. */
     private static final Set<String> SKIPPING = Set.of(
             Prerequisites.class.getName(), "org.junit.jupiter.api.Assumptions", "org.assertj.core.api.Assumptions");
@@ -60,8 +55,8 @@ class TestTiersTest {
 
     private static final JavaClasses TESTS = new ClassFileImporter()
             .withImportOption(location -> !location.contains("TestTiersTest$"))
-            .importPaths(MODULES.stream()
-                    .map(module -> ROOT.resolve(module).resolve("target/test-classes"))
+            .importPaths(Repository.modules().stream()
+                    .map(module -> module.resolve("target/test-classes"))
                     .toList());
 
     @Test

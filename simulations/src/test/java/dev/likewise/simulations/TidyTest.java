@@ -2,6 +2,7 @@ package dev.likewise.simulations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +22,10 @@ class TidyTest {
     void onlyAdaptersUseTheWallClockOrRandomness() throws IOException {
         assertThat(linesWith(WALL_CLOCK, path -> path.contains("/src/main/")))
                 .as("take the time or a generator as an argument, or add the adapter to this list")
-                .allMatch(line -> line.contains("/node/src/main/java/dev/likewise/node/runtime/engine/SystemClock.java")
-                        || line.contains("/cli/src/main/")
-                        || line.contains("/docs/examples/"));
+                .allMatch(line ->
+                        line.contains("/node/engine/src/main/java/dev/likewise/node/runtime/engine/SystemClock.java")
+                                || line.contains("/cli/src/main/")
+                                || line.contains("/docs/examples/"));
     }
 
     @Test

@@ -5,7 +5,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.cells.gateway.KeyRegion;
+import dev.likewise.node.gateway.KeyRegion;
 import dev.likewise.replication.cells.CellIdentity.Offer;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.cells.MapDiscovery;

@@ -15,7 +15,7 @@ public final class Releases {
 
     /** Returns the directory of each release. Tests run with their module's folder as the working directory. */
     public static List<Path> all() {
-        try (Stream<Path> files = Files.list(Path.of("../compatibility"))) {
+        try (Stream<Path> files = Files.list(Repository.ROOT.resolve("compatibility"))) {
             return files.filter(Files::isDirectory).sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

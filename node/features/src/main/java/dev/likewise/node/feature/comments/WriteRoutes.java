@@ -1,0 +1,337 @@
+package dev.likewise.node.feature.comments;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.CommentIndex;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.IdempotencyRecords;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.feature.comments.CommentAdmission.Draft;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
+import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.JsonBody;
+import dev.likewise.node.http.server.KeyedLock;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.service.IdempotencyKeys;
+import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
+import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.TapRoute;
+import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
+import dev.likewise.replication.store.IdempotencyRecord;
+import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
+import dev.likewise.replication.store.TapOutcome;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * The routes that add, edit and like comments. Each validates the request on the event loop, reads on a read thread,
+ * and then writes.
+ */
+public final class WriteRoutes {
+    /** With an author's id appended, the scope of that author's followers. */
+    public static final String FOLLOWER_SCOPE = "follows:";
+
+    private static final String TEXT = "text";
+    private static final String PARENT = "parent";
+
+    private final SharedServices shared;
+    private final Services services;
+    private final CommentAdmission admission;
+    private final EnumCounters<CommentEvent> events;
+    private final IdempotencyRecords idempotencyRecords;
+    private final AuthorRules rules;
+    private final long editMillis;
+    private final ReplicaId self;
+    private final KeyedLock<Claim> claims = new KeyedLock<>();
+
+    /** A user's idempotency key. */
+    private record Claim(String user, IdempotencyKey key) {}
+
+    public record CommentBody(
+            String text,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) Optional<String> parent,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) Optional<String> id,
+            boolean follower) {
+        public CommentBody {
+            parent = parent.map(sent -> CommentIds.check(PARENT, sent));
+            id = id.map(sent -> CommentIds.check("id", sent));
+        }
+    }
+
+    private record EditBody(String text) {}
+
+    /** A parsed request to add a comment. */
+    private record NewComment(
+            Request request, Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {
+        /** Derives an id that is the same for every retry, but differs for any other user, post or parent. */
+        String idFor(long millis, String sent) {
+            return CommentIds.derive(millis, discussion.viewer(), discussion.post(), parent.orElse(""), sent);
+        }
+    }
+
+    /**
+     * @param editMillis how long after its creation a comment can be edited
+     */
+    WriteRoutes(
+            SharedServices shared,
+            CommentAdmission admission,
+            EnumCounters<CommentEvent> events,
+            AuthorRules rules,
+            ReplicaId self,
+            IdempotencyRecords idempotencyRecords,
+            long editMillis) {
+        this.shared = shared;
+        this.services = shared.services();
+        this.admission = admission;
+        this.events = events;
+        this.idempotencyRecords = idempotencyRecords;
+        this.rules = rules;
+        this.editMillis = editMillis;
+        this.self = self;
+    }
+
+    /** {@code POST /v1/posts/{post}/comments}. */
+    void add(Request request, Responder responder) {
+        String user = services.credentials().requireAccount(request);
+        CommentBody body = JsonBody.read(request.body(), CommentBody.class);
+        NewComment newComment = new NewComment(
+                request,
+                CommentRequests.discussion(shared, request, user),
+                CommentText.commentText(TEXT, body.text()),
+                body.parent(),
+                follows(request, body.follower()));
+        // Only the application may choose an id freely, because a user could take the id of another user's comment.
+        boolean trusted = request.caller().has(Caller.POSTS_SCOPE);
+        Optional<String> id = body.id().map(sent -> trusted ? sent : newComment.idFor(CommentIds.millis(sent), sent));
+        Optional<IdempotencyKey> key = TapRoute.idempotencyKey(request);
+        if (id.isPresent()) {
+            services.pool().run(responder, () -> addIfAbsent(newComment, id.get(), Optional.empty(), responder));
+        } else if (key.isPresent()) {
+            claims.acquire(
+                    new Claim(user, key.get()),
+                    responder,
+                    releasing -> services.pool().run(releasing, () -> addByKey(newComment, key.get(), releasing)));
+        } else {
+            String made = CommentIds.generate(services.clock().instant());
+            services.pool().run(responder, () -> add(newComment, made, Optional.empty(), responder));
+        }
+    }
+
+    /**
+     * Returns a test of whether the user follows an author. Besides the relation, the application can assert that
+     * as a scope in the user's token, or as a flag in its own request. The test may block.
+     */
+    private Predicate<String> follows(Request request, boolean asserted) {
+        if (asserted) {
+            services.credentials().requireScope(request, Caller.POSTS_SCOPE);
+        }
+        return author -> asserted
+                || request.caller().scopes().contains(FOLLOWER_SCOPE + author)
+                || (!author.isEmpty()
+                        && shared.relations()
+                                .isFollower(shared.reader(), request.caller().user(), author));
+    }
+
+    /** Derives the id from the idempotency key and the time of the first attempt, which is the record's version. */
+    private void addByKey(NewComment newComment, IdempotencyKey key, Responder responder) {
+        String user = newComment.discussion().viewer();
+        long fingerprint = SubjectHash.of(String.join(
+                "\0",
+                "comment",
+                newComment.discussion().post(),
+                newComment.parent().orElse(""),
+                newComment.text()));
+        IdempotencyRecord idempotencyRecord = idempotencyRecords
+                .find(user, key)
+                .orElseGet(() -> new IdempotencyRecord(
+                        user,
+                        key,
+                        fingerprint,
+                        new TapOutcome(
+                                TapOutcome.Effect.CHANGED,
+                                true,
+                                new Stamp(
+                                        HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(
+                                                services.clock().millis())),
+                                        self),
+                                TapOutcome.COUNT_UNKNOWN)));
+        if (idempotencyRecord.fingerprint() != fingerprint) {
+            throw IdempotencyKeys.keyReused(TapRoute.KEY_HEADER);
+        }
+        String id =
+                newComment.idFor(idempotencyRecord.outcome().version().time().millis(), key.high() + " " + key.low());
+        addIfAbsent(newComment, id, Optional.of(idempotencyRecord), responder);
+    }
+
+    /** Adds a comment unless its id already exists. */
+    private void addIfAbsent(
+            NewComment newComment, String id, Optional<IdempotencyRecord> idempotencyRecord, Responder responder) {
+        Discussion discussion = newComment.discussion();
+        if (new CommentIndex(shared.reader()::rowsOf).contains(id)) {
+            CommentRow first = discussion.find(id).orElseThrow(WriteRoutes::idTaken);
+            // The first attempt may not be durable yet. This no-op write completes once it is.
+            write(newComment, RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty()), responder);
+            return;
+        }
+        long age = services.clock().millis() - CommentIds.millis(id);
+        if (age < -CommentIds.CLOCK_SKEW_MAX_MILLIS
+                || age
+                        > Math.max(
+                                CommentIds.CLOCK_SKEW_MAX_MILLIS,
+                                services.view().tapAgeLimitMillis())) {
+            throw idTimeOutOfRange();
+        }
+        add(newComment, id, idempotencyRecord, responder);
+    }
+
+    private void add(
+            NewComment newComment, String id, Optional<IdempotencyRecord> idempotencyRecord, Responder responder) {
+        Discussion discussion = newComment.discussion();
+        Optional<CommentRow> parent = newComment
+                .parent()
+                .map(parentId -> discussion
+                        .findConsistent(parentId)
+                        .filter(discussion::canSee)
+                        .orElseThrow(WriteRoutes::noParent));
+        CommentWrites writes = new CommentWrites(discussion);
+        String text = newComment.text();
+        Draft draft = draft(
+                discussion,
+                writes.keyOf(id, parent),
+                parent.filter(CommentRow::isReply).map(CommentRow::id).orElse(""),
+                text,
+                newComment.follows());
+        admission.admitText(
+                newComment.request(),
+                draft,
+                responder,
+                status -> write(newComment, writes.add(id, parent, text, status).with(idempotencyRecord), responder));
+    }
+
+    private Draft draft(
+            Discussion discussion, RegisterKey key, String replyTo, String text, Predicate<String> follows) {
+        return new Draft(
+                discussion.post(),
+                discussion.author(),
+                discussion.policy(),
+                key,
+                text,
+                follows,
+                () -> rules.statusOf(discussion, key, replyTo, text));
+    }
+
+    private void write(NewComment newComment, RegisterUpdate write, Responder responder) {
+        Discussion discussion = newComment.discussion();
+        shared.writer().writeNow(newComment.request(), responder, List.of(write), result -> {
+            // The register is absent if the id's time is below the purge horizon.
+            CommentRow row = CommentRow.of(write.key(), result.register()).orElseThrow(WriteRoutes::idTimeOutOfRange);
+            if (row.status() != CommentStatus.DELETED && !discussion.isWrittenByViewer(row)) {
+                throw idTaken();
+            }
+            boolean created = result.kind() == WriteResult.Kind.CHANGED;
+            if (created) {
+                events.count(CommentEvent.ADDED);
+            }
+            Session session = CommentRequests.sessionAfter(discussion, row, result);
+            services.respondFromDisk(
+                    responder,
+                    () -> CommentRequests.response(
+                            created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, discussion, row, session));
+        });
+    }
+
+    private static ServiceException noParent() {
+        return ServiceException.field(ErrorCode.NOT_FOUND, PARENT, "parent: no such comment under this post");
+    }
+
+    private static ServiceException idTaken() {
+        return ServiceException.field(
+                ErrorCode.CONFLICT, "id", "id: already used by another comment (expected: a new UUID)");
+    }
+
+    private static ServiceException idTimeOutOfRange() {
+        return ServiceException.field(
+                "id",
+                "id: its time is too far from the node's clock (expected: a new UUID from an accurate clock, or no id)");
+    }
+
+    /** {@code PATCH /v1/posts/{post}/comments/{id}}. */
+    void edit(Request request, Responder responder) {
+        String user = services.credentials().requireAccount(request);
+        Discussion discussion = CommentRequests.discussion(shared, request, user);
+        String id = CommentRequests.id(request);
+        EditBody body = JsonBody.read(request.body(), EditBody.class);
+        String text = CommentText.commentText(TEXT, body.text());
+        services.pool().run(responder, () -> {
+            CommentRow row = discussion.require(
+                    id, found -> discussion.isWrittenByViewer(found) || discussion.canSeeUndeleted(found));
+            requireEditable(discussion, row);
+            // An edit skips the follower check, which the comment has already passed.
+            Draft draft = draft(discussion, row.key(), row.comment().replyTo(), text, author -> true);
+            admission.admitText(request, draft, responder, status -> {
+                List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, text, status));
+                shared.writer().writeNow(request, responder, writes, result -> {
+                    CommentRow edited = CommentRequests.requireChanged(row, result);
+                    events.count(CommentEvent.EDITED);
+                    services.respondFromDisk(
+                            responder,
+                            () -> CommentRequests.response(
+                                    HttpResponseStatus.OK, discussion, edited, discussion.session()));
+                });
+            });
+        });
+    }
+
+    private void requireEditable(Discussion discussion, CommentRow row) {
+        if (!discussion.isWrittenByViewer(row)) {
+            throw new ServiceException(ErrorCode.NOT_ALLOWED, "only its author can edit a comment");
+        }
+        if (row.status().apparent() != CommentStatus.VISIBLE) {
+            // Otherwise an author could invalidate every verdict by editing while the comment is under review.
+            throw new ServiceException(
+                    ErrorCode.NOT_ALLOWED, "only a visible comment can be edited; delete it and write a new one");
+        }
+        if (editMillis == 0 || services.clock().millis() - CommentIds.millis(row.id()) > editMillis) {
+            throw new ServiceException(
+                    ErrorCode.NOT_ALLOWED,
+                    "the edit window for this comment has expired (after " + TimeUnit.MILLISECONDS.toSeconds(editMillis)
+                            + " s); delete it and write a new one");
+        }
+    }
+
+    /**
+     * {@code PUT} and {@code DELETE /v1/posts/{post}/comments/{id}/like}. An unlike does not require the comment to
+     * exist.
+     */
+    void like(Request request, Responder responder) {
+        Discussion discussion = CommentRequests.discussion(
+                shared, request, services.credentials().requireUser(request));
+        String id = CommentRequests.id(request);
+        boolean like = request.method().equals(HttpMethod.PUT);
+        Runnable tap = new TapRoute(shared, like).prepare(request, responder, Subject.likesOfComment(id));
+        if (!like) {
+            tap.run();
+            return;
+        }
+        services.pool().run(responder, () -> {
+            discussion.require(id, discussion::canSeeUndeleted);
+            admission.requireNotBanned(discussion.viewer());
+            tap.run();
+        });
+    }
+}

@@ -1,0 +1,151 @@
+package dev.likewise.node.feature.sample;
+
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.service.Blocks;
+import dev.likewise.node.service.RegisterReader;
+import dev.likewise.replication.proto.SampleQuery;
+import dev.likewise.replication.proto.SampleReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Executes one {@link SampleQuery} on a node. All methods may block. Not thread-safe. */
+public final class Sampler {
+    /** The number of likers in a sample. */
+    public static final int SIZE = 3;
+
+    /**
+     * A search of the store for followed likers ends after this many lookups in vain. They are rare, except while the
+     * store rebuilds its filter after a start, when a page would otherwise take thousands.
+     */
+    static final int FUTILE_LOOKUPS_MAX = 16;
+
+    private final LikerCache cache;
+    private final RegisterReader reader;
+    private final SampleQuery query;
+    private final int candidatesMax;
+
+    /** Followed likers do not take all the places of an exhaustive query, because they may all be blocked. */
+    private final int followedMax;
+
+    private final UserRange range;
+    private final Follows follows;
+
+    /** @param range the users of this cell; during a split, the store also has outdated likes of others */
+    Sampler(LikerCache cache, RegisterReader reader, UserRange range, SampleQuery query, String allFollows) {
+        this.cache = cache;
+        this.reader = reader;
+        this.query = query;
+        this.candidatesMax = candidatesMax(query);
+        this.followedMax = Math.min(candidatesMax, PostLikers.LISTED);
+        this.range = range;
+        this.follows = new Follows(allFollows);
+    }
+
+    /** Returns how many candidates a cell finds for each post: followed likers, the newest and the oldest. */
+    public static int candidatesMax(SampleQuery query) {
+        return query.getExhaustive() ? 3 * PostLikers.LISTED : SIZE;
+    }
+
+    /** Returns this cell's best likers of the post at an index of the query, regardless of blocks. */
+    List<Liker> candidates(int index) {
+        return candidates(cache.likersOf(query.getPosts(index)), query.getHidden(index));
+    }
+
+    private List<Liker> candidates(PostLikers post, boolean hidden) {
+        List<Liker> found = new ArrayList<>(candidatesMax);
+        int withViewer = candidatesMax + 1;
+        if (!hidden || query.getFollowsApplyToHidden()) {
+            post.followed(follows, followedMax + 1)
+                    .ifPresentOrElse(
+                            followed -> addAll(found, followed, followedMax),
+                            () -> addFollowedFromStore(found, post.post()));
+        }
+        // Polling the newest likers would let anyone count the likes as they arrive.
+        if (!hidden && found.size() < candidatesMax) {
+            addAll(found, post.newest(withViewer), candidatesMax);
+        }
+        if (found.size() < candidatesMax) {
+            addAll(found, post.oldest(withViewer), candidatesMax);
+        }
+        return found;
+    }
+
+    private void addFollowedFromStore(List<Liker> found, String post) {
+        Subject subject = Subject.post(post);
+        int futile = 0;
+        for (String user : reader.reads().possibleElements(subject, follows.users())) {
+            if (found.size() == followedMax || futile == FUTILE_LOOKUPS_MAX) {
+                return;
+            }
+            RegisterKey key = new RegisterKey(subject, user);
+            if (range.contains(key) && !VisitorTokens.isVisitor(user)) {
+                LwwRegister like = reader.register(key);
+                if (like.present()) {
+                    add(found, Liker.followed(user, like.kind(), follows.users().indexOf(user)));
+                } else {
+                    futile++;
+                }
+            }
+        }
+    }
+
+    private void addAll(List<Liker> found, List<Liker> more, int max) {
+        for (int i = 0; i < more.size() && found.size() < max; i++) {
+            add(found, more.get(i));
+        }
+    }
+
+    /** Viewers are never in their own sample, so that a blocked viewer's sample is the same as without the block. */
+    private void add(List<Liker> found, Liker liker) {
+        for (Liker earlier : found) {
+            if (earlier.user().equals(liker.user())) {
+                return;
+            }
+        }
+        if (!liker.user().equals(query.getViewer())) {
+            found.add(liker);
+        }
+    }
+
+    /**
+     * Chooses the sample of a post from the candidates of all cells. Only the first cell has the authors and the blocks
+     * that this needs.
+     *
+     * @return empty if the post needs an exhaustive query
+     */
+    Optional<List<Liker>> choose(int index) {
+        PostLikers post = cache.likersOf(query.getPosts(index));
+        boolean hidden = query.getHidden(index);
+        List<Liker> candidates = candidates(post, hidden);
+        for (SampleReply other : query.getOthersList()) {
+            other.getPosts(index).getLikersList().forEach(liker -> add(candidates, Liker.of(liker)));
+        }
+        candidates.sort(hidden ? Liker.OLDEST_FIRST : Liker.NEWEST_FIRST);
+
+        String author = candidates.isEmpty() ? "" : post.author(reader::author);
+        List<Liker> sample = new ArrayList<>(SIZE);
+        for (int i = 0; i < candidates.size() && sample.size() < SIZE; i++) {
+            Liker liker = candidates.get(i);
+            if (!blocks(author, liker) && (hidden || !blocks(query.getViewer(), liker))) {
+                sample.add(liker);
+            } else if (!query.getExhaustive()) {
+                return Optional.empty();
+            }
+        }
+        if (hidden) {
+            // A short sample would reveal the count, as would refilling it after each of the viewer's blocks.
+            boolean isShort = sample.size() < SIZE;
+            sample.removeIf(liker -> isShort || blocks(query.getViewer(), liker));
+        }
+        return Optional.of(sample);
+    }
+
+    private boolean blocks(String user, Liker liker) {
+        return !user.isEmpty() && Blocks.exists(reader, user, liker.user());
+    }
+}

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.OwnCell;
+import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.Splits;
@@ -16,7 +17,9 @@ import dev.likewise.node.cells.local.SplitRoutes;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.feature.changes.ChangesFeature;
 import dev.likewise.node.feature.comments.CommentsFeature;
+import dev.likewise.node.feature.erasure.Eraser;
 import dev.likewise.node.feature.erasure.ErasureFeature;
+import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.likes.LikesFeature;
 import dev.likewise.node.feature.likes.WarmRoute;
@@ -27,6 +30,7 @@ import dev.likewise.node.feature.sample.SampleFeature;
 import dev.likewise.node.feature.transfer.ImportRoute;
 import dev.likewise.node.feature.transfer.UserExportRoute;
 import dev.likewise.node.feature.trending.HotPosts;
+import dev.likewise.node.feature.trending.TrendCounter;
 import dev.likewise.node.feature.trending.TrendingFeature;
 import dev.likewise.node.feature.viewers.ViewersFeature;
 import dev.likewise.node.feature.visitors.VisitorsFeature;
@@ -44,12 +48,19 @@ import dev.likewise.node.ops.admin.FaultRoutes;
 import dev.likewise.node.ops.admin.GatewayAdminFeature;
 import dev.likewise.node.ops.admin.MaintenanceRoutes;
 import dev.likewise.node.ops.admin.ProcessRoutes;
+import dev.likewise.node.ops.admin.Scraper;
 import dev.likewise.node.ops.admin.StatusRoutes;
 import dev.likewise.node.ops.console.Console;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.ops.console.StaticFiles;
 import dev.likewise.node.redis.RedisServer;
+import dev.likewise.node.runtime.disk.WriteRecovery;
+import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.EngineListener;
+import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.store.NodeStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -61,7 +72,41 @@ import java.util.Optional;
 public final class Features {
     private Features() {}
 
-    /** The features of a node, which access it only through interfaces. */
+    /** Creates the features of a node whose engine has started. Throws as {@link OfNode#forClients} does. */
+    static List<Feature> ofNode(Services services, NodeInstance node, Optional<LocalServers> localServers)
+            throws IOException {
+        Engine engine = node.engine;
+        PeerLinks links = node.replicator.links();
+        Eraser eraser = new Eraser(node.config, engine, links::stability, node.cell, node.store, node.supervisor);
+        TrendCounter trends = new TrendCounter(engine.clock()::ticks, engine.clock()::wallMicros);
+        engine.addListener(new EngineListener() {
+            @Override
+            public void stepDurable(StepOutcome outcome) {
+                trends.stepDurable(outcome, node.cell.range());
+            }
+        });
+
+        OfNode of = new OfNode(services, node.view, node.cell);
+        List<Feature> features =
+                of.forClients(engine.reads(), node.replicator.siblings(), engine.reads(), trends, localServers);
+        features.addAll(of.forOperators(
+                node.auditor,
+                links,
+                node.backups,
+                eraser,
+                node.split,
+                node.metrics,
+                node.faults,
+                node.config.effective()));
+        return features;
+    }
+
+    /** Returns the filter that keeps erased data out of the writes that a node recovers from an earlier store. */
+    static WriteRecovery.Screen recoveryFilter(Reads current, NodeStore earlier) {
+        return new ErasureRecoveryFilter(current, earlier);
+    }
+
+    /** The features of a node, which access it only through interfaces, so that tests can replace the node. */
     public record OfNode(Services services, NodeView view, OwnCell cell) {
         /**
          * Returns the features that read and write data.
@@ -120,14 +165,15 @@ public final class Features {
                 Backups backups,
                 Erasures erasures,
                 Splits splits,
+                Scraper scraper,
                 Optional<Faults> faults,
                 Map<String, String> config) {
             return List.of(
                     new ErasureFeature(erasures, cell),
                     new CellRoutes(cell, services.pool()),
                     new SplitRoutes(splits),
-                    new ProcessRoutes(services, config),
-                    new StatusRoutes(services, view, cell, audits),
+                    new ProcessRoutes(services, scraper, config),
+                    new StatusRoutes(services, view, cell, audits, scraper),
                     new MaintenanceRoutes(view, retirements, backups, audits),
                     new FaultRoutes(view, faults),
                     StaticFiles.forOperators());
@@ -135,7 +181,11 @@ public final class Features {
     }
 
     static List<Feature> ofGateway(
-            Services services, CellClient client, GatewayConfig config, Optional<LocalServers> localServers)
+            Services services,
+            CellClient client,
+            Scraper scraper,
+            GatewayConfig config,
+            Optional<LocalServers> localServers)
             throws IOException {
         Cells cells = client.cells();
         SharedServices shared = client.sharedServices(services);
@@ -156,7 +206,7 @@ public final class Features {
                 viewers,
                 new GatewayTrending(cells, shared),
                 new GatewayChanges(cells, services),
-                new ProcessRoutes(services, config.effective()),
+                new ProcessRoutes(services, scraper, config.effective()),
                 new GatewayAdminFeature(() -> client.status(services.limitWarnings()))));
         localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.CELLS, all)));
         return features;

@@ -10,7 +10,6 @@ import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.gateway.CellClient;
 import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.FeatureHost;
-import dev.likewise.node.host.Observability;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.ops.metrics.ProcessMetrics;
 import dev.likewise.node.redis.RedisServer;
@@ -88,13 +87,20 @@ public final class Gateway implements AutoCloseable {
     private void startComponents(
             ApiSettings settings, Optional<LocalServers> localServers, Clock clock, LongSupplier nanos)
             throws IOException {
-        Observability observability = metrics.observability(supervisor);
         WriteSubmitter writes =
                 new WriteSubmitter(client.writes(), () -> WriteErrors.notWritable("no cell owns this user"));
         http = FeatureHost.start(
                 settings,
-                new Backend(client.view(), client.reads(), writes, observability, clock, nanos),
-                services -> Features.ofGateway(services, client, config, localServers));
+                new Backend(
+                        client.view(),
+                        client.reads(),
+                        writes,
+                        supervisor,
+                        metrics.counters(),
+                        metrics.requests(),
+                        clock,
+                        nanos),
+                services -> Features.ofGateway(services, client, metrics, config, localServers));
         monitored.add(http);
         client.start();
         LOG.info("Gateway is listening: http {}, admin {}", httpAddress(), adminAddress());

@@ -14,10 +14,12 @@ import dev.likewise.node.api.Writes;
 import dev.likewise.node.cells.local.LocalCell;
 import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.feature.erasure.ErasureFeature;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.ops.console.LocalServers;
+import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.runtime.disk.DataHome;
 import dev.likewise.node.runtime.disk.DiskException;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
@@ -72,7 +74,7 @@ public final class Node implements AutoCloseable {
                 .with("admin", HostPort.numeric(first.http.adminAddress()))
                 .with(
                         "redis",
-                        first.redisAddress().stream().map(HostPort::numeric).toArray(String[]::new))
+                        redisAddress(first).stream().map(HostPort::numeric).toArray(String[]::new))
                 .with("gossip", HostPort.numeric(first.gossipAddress));
     }
 
@@ -195,7 +197,11 @@ public final class Node implements AutoCloseable {
 
     /** Returns the address of the Redis port, or empty if it is disabled. */
     public Optional<InetSocketAddress> redisAddress() {
-        return instance.redisAddress();
+        return redisAddress(instance);
+    }
+
+    private static Optional<InetSocketAddress> redisAddress(NodeInstance of) {
+        return of.http.feature(RedisServer.class).address();
     }
 
     /** Returns the address of the gossip port. */
@@ -233,7 +239,7 @@ public final class Node implements AutoCloseable {
     }
 
     public Erasures erasures() {
-        return instance.eraser;
+        return instance.http.feature(ErasureFeature.class).erasures();
     }
 
     public Splits splits() {

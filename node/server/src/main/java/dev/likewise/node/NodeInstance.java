@@ -9,17 +9,12 @@ import dev.likewise.node.cells.local.LocalCell;
 import dev.likewise.node.cells.local.LocalSplit;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings;
-import dev.likewise.node.feature.erasure.Eraser;
-import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.node.feature.transfer.WithheldWrites;
-import dev.likewise.node.feature.trending.TrendCounter;
 import dev.likewise.node.host.Backend;
-import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.ops.health.HealthMonitor;
 import dev.likewise.node.ops.metrics.ProcessMetrics;
-import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.runtime.audit.AuditedNode;
 import dev.likewise.node.runtime.audit.Auditor;
 import dev.likewise.node.runtime.cluster.LinkMonitor;
@@ -35,22 +30,17 @@ import dev.likewise.node.runtime.disk.FileVerifier;
 import dev.likewise.node.runtime.disk.StoreBackups;
 import dev.likewise.node.runtime.disk.WriteRecovery;
 import dev.likewise.node.runtime.engine.Engine;
-import dev.likewise.node.runtime.engine.EngineListener;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
-import dev.likewise.node.runtime.engine.NodeReads;
 import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.runtime.store.StoreDamagedException;
 import dev.likewise.node.telemetry.Components;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.link.LinkDriver.Successor;
-import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.replica.Stepper;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.slf4j.Logger;
@@ -83,10 +73,6 @@ final class NodeInstance implements AutoCloseable {
     final Replicator replicator;
     final LocalCell cell;
     final LocalSplit split;
-
-    // The parts of features that need more than the ports in node.api.
-    final Eraser eraser;
-    final TrendCounter trending;
 
     // Operations.
     final Components monitored = new Components();
@@ -126,11 +112,10 @@ final class NodeInstance implements AutoCloseable {
                 System::nanoTime,
                 new SplittableRandom(),
                 supervisor);
-        NodeReads reads = engine.reads();
         writeRecovery = new WriteRecovery(
                 store.home(),
                 engine,
-                old -> new ErasureRecoveryFilter(reads, old),
+                old -> Features.recoveryFilter(engine.reads(), old),
                 WithheldWrites::importLine,
                 supervisor);
 
@@ -139,9 +124,6 @@ final class NodeInstance implements AutoCloseable {
         cell = new LocalCell(settings.node().cell(), config.placement(), engine, links, supervisor);
         DroppedWrites dropped = new DroppedWrites(files, engine, WithheldWrites::lastWriteLine, writeRecovery::start);
         split = new LocalSplit(cell, links, writeRecovery::isPending, dropped, supervisor);
-
-        eraser = new Eraser(config, engine, links::stability, cell, store, supervisor);
-        trending = new TrendCounter(clock::ticks, clock::wallMicros);
 
         metrics = new ProcessMetrics(monitored, Clock.systemUTC());
         health = new HealthMonitor(config, engine, links, monitored, metrics::samples, Clock.systemUTC(), supervisor);
@@ -154,7 +136,7 @@ final class NodeInstance implements AutoCloseable {
         monitored.add(view, supervisor, new MembershipMonitor(engine, store, replicator));
         monitored.add(store, auditor, engine, supervisor.unreadableRows(), writeRecovery, verifier, backups);
         monitored.add(split, replicator.siblings(), new SiblingMonitor(view), new LinkMonitor(config, engine, links));
-        monitored.add(links, metrics.errorBudgets(), eraser, cell);
+        monitored.add(links, metrics.errorBudgets(), cell);
     }
 
     private static Engine createEngine(NodeConfig config, ActiveStore store, SystemClock clock, Supervisor supervisor) {
@@ -217,7 +199,7 @@ final class NodeInstance implements AutoCloseable {
     }
 
     private void startComponents(Optional<LocalServers> localServers) throws IOException {
-        engine.start(store, cell, replicator, new TrendFeed(trending, cell), metrics.timeSteps());
+        engine.start(store, cell, replicator, metrics.timeSteps());
         cell.load();
         store.onDamage(dataWatch::onDamage);
         http = serve(localServers);
@@ -240,17 +222,12 @@ final class NodeInstance implements AutoCloseable {
                 view,
                 cell.ownReads(),
                 WriteSubmitter.inCell(engine.writes(), cell),
-                metrics.observability(supervisor),
+                supervisor,
+                metrics.counters(),
+                metrics.requests(),
                 Clock.systemUTC(),
                 System::nanoTime);
-        return FeatureHost.start(config.api(), backend, services -> {
-            Features.OfNode features = new Features.OfNode(services, view, cell);
-            List<Feature> all = new ArrayList<>(
-                    features.forClients(engine.reads(), replicator.siblings(), engine.reads(), trending, localServers));
-            all.addAll(features.forOperators(
-                    auditor, replicator.links(), backups, eraser, split, faults, config.effective()));
-            return all;
-        });
+        return FeatureHost.start(config.api(), backend, services -> Features.ofNode(services, this, localServers));
     }
 
     private void logAddresses() {
@@ -260,15 +237,9 @@ final class NodeInstance implements AutoCloseable {
                 HostPort.advertised(http.httpAddress()),
                 HostPort.advertised(http.adminAddress()),
                 HostPort.advertised(gossipAddress));
-        redisAddress()
-                .ifPresent(address -> LOG.info("Listening for the Redis protocol on {}", HostPort.advertised(address)));
         if (config.api().ports().insecure()) {
             LOG.warn("insecure: any client that can reach this node has full access");
         }
-    }
-
-    Optional<InetSocketAddress> redisAddress() {
-        return http.feature(RedisServer.class).address();
     }
 
     /**
@@ -338,13 +309,5 @@ final class NodeInstance implements AutoCloseable {
         cell.close();
         engine.stop();
         metrics.close();
-    }
-
-    /** Feeds the trends from the engine, which features do not know. */
-    private record TrendFeed(TrendCounter trending, LocalCell cell) implements EngineListener {
-        @Override
-        public void stepDurable(StepOutcome outcome) {
-            trending.stepDurable(outcome, cell.range());
-        }
     }
 }

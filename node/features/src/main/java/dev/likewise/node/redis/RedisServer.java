@@ -1,5 +1,6 @@
 package dev.likewise.node.redis;
 
+import dev.likewise.common.HostPort;
 import dev.likewise.common.HostPort.ListenException;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.budget.Client;
@@ -25,12 +26,16 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Redis protocol port. It shares the event loops, read threads, tokens, certificate, timeouts and budgets of the
  * public HTTP port. Thread-safe.
  */
 public final class RedisServer implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(RedisServer.class);
+
     /** The pipeline event that makes a connection stop reading commands. */
     static final Object DRAIN = new Object();
 
@@ -83,6 +88,9 @@ public final class RedisServer implements Feature {
             throw new ListenException("redis", address, bound.cause());
         }
         publisher.start();
+        LOG.info(
+                "Listening for the Redis protocol on {}",
+                HostPort.advertised(address().orElseThrow()));
     }
 
     @Override

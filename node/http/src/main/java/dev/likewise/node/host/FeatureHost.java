@@ -67,8 +67,8 @@ public final class FeatureHost implements Monitored, AutoCloseable {
 
     private FeatureHost(ApiSettings settings, Backend backend) throws IOException {
         Budgets budgets = PortBudgets.create(settings);
-        Supervisor supervisor = backend.observability().supervisor();
-        HttpCounters counters = backend.observability().counters();
+        Supervisor supervisor = backend.supervisor();
+        HttpCounters counters = backend.counters();
         Tracing tracing = Tracing.start(Map.of(
                 "service.name", backend.view() instanceof NodeView ? "likewise" : "likewise-gateway",
                 "service.version", ServerView.version(),
@@ -80,7 +80,9 @@ public final class FeatureHost implements Monitored, AutoCloseable {
         loops = new EventLoops(settings.serving().eventLoops(), supervisor);
         services = new Services(
                 settings,
-                backend,
+                backend.view(),
+                backend.reads(),
+                backend.writes(),
                 auth.credentials(),
                 rates,
                 new Cors(settings.ports().corsOrigins().stream()
@@ -92,7 +94,11 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                         backend.nanos(),
                         supervisor),
                 budgets,
-                tracing);
+                counters,
+                tracing,
+                supervisor,
+                backend.clock(),
+                backend.nanos());
     }
 
     /**
@@ -106,7 +112,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
         FeatureHost host = new FeatureHost(settings, backend);
         try {
             host.features = List.copyOf(features.create(host.services));
-            host.open(backend.observability().requests());
+            host.open(backend.requests());
             return host;
         } catch (IOException | RuntimeException e) {
             host.close();

@@ -30,44 +30,24 @@ import java.util.stream.Stream;
  * What a {@link FeatureHost} provides to all of its features. All components are thread-safe.
  *
  * @param pool runs reads that may block
+ * @param clock the wall clock; never used for timestamps of writes
+ * @param nanos a monotonic clock
  */
 public record Services(
         ApiSettings settings,
-        Backend backend,
+        ServerView view,
+        Reads reads,
+        WriteSubmitter writes,
         Credentials credentials,
         RateLimits rates,
         Cors cors,
         ReadPool pool,
         Budgets budgets,
-        Tracing tracing) {
-    public ServerView view() {
-        return backend.view();
-    }
-
-    public Reads reads() {
-        return backend.reads();
-    }
-
-    public WriteSubmitter writes() {
-        return backend.writes();
-    }
-
-    public HttpCounters counters() {
-        return backend.observability().counters();
-    }
-
-    public Clock clock() {
-        return backend.clock();
-    }
-
-    public LongSupplier nanos() {
-        return backend.nanos();
-    }
-
-    public Supervisor supervisor() {
-        return backend.observability().supervisor();
-    }
-
+        HttpCounters counters,
+        Tracing tracing,
+        Supervisor supervisor,
+        Clock clock,
+        LongSupplier nanos) {
     /** Returns a warning for the operator about each limit that has recently rejected clients. */
     public List<String> limitWarnings() {
         Stream<Rejection> recent = budgets.usage().stream().flatMap(usage -> usage.recent().stream());

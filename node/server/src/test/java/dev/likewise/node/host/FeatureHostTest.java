@@ -8,9 +8,12 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.api.WriteSubmitter;
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
+import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.testing.FakeNode;
 import dev.likewise.node.testing.TestSettings;
+import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -29,7 +32,9 @@ class FeatureHostTest {
                 node,
                 node,
                 new WriteSubmitter(node, WriteErrors::overloaded),
-                Observability.none(),
+                new Supervisor(),
+                new HttpCounters(),
+                RequestObserver.NONE,
                 Clock.systemUTC(),
                 System::nanoTime);
 

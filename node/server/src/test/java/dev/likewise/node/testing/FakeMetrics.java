@@ -2,11 +2,9 @@ package dev.likewise.node.testing;
 
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.feature.trending.HotPosts;
-import dev.likewise.node.host.Observability;
-import dev.likewise.node.host.Observability.Scraper;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
-import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.ops.admin.Scraper;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
@@ -19,15 +17,7 @@ public final class FakeMetrics implements Scraper, HotPosts, RequestObserver {
     /** The route, method and status of each response. */
     public final Queue<String> responses = new ConcurrentLinkedQueue<>();
 
-    private final HttpCounters counters;
-
-    FakeMetrics(HttpCounters counters) {
-        this.counters = counters;
-    }
-
-    Observability observed() {
-        return new Observability(counters, this, this, new Supervisor());
-    }
+    final HttpCounters counters = new HttpCounters();
 
     @Override
     public String scrape(boolean openMetrics) {

@@ -16,7 +16,9 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.feature.trending.HotPosts;
 import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.FeatureHost;
-import dev.likewise.node.host.Observability;
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import java.net.InetAddress;
@@ -44,7 +46,9 @@ public final class LoadTarget {
                 node,
                 node,
                 WriteSubmitter.inCell(new NoOpWrites(), cell),
-                Observability.none(),
+                new Supervisor(),
+                new HttpCounters(),
+                RequestObserver.NONE,
                 Clock.systemUTC(),
                 System::nanoTime);
         FeatureHost running = FeatureHost.start(

@@ -22,7 +22,6 @@ import dev.likewise.node.feature.trending.HotPosts;
 import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.FeatureHost;
-import dev.likewise.node.host.Observability;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.ops.console.LocalServers;
 import dev.likewise.node.redis.RedisCounters;
@@ -32,6 +31,7 @@ import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.TapCounters;
 import dev.likewise.node.telemetry.CacheCounters;
 import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Waits;
 import io.netty.util.LeakPresenceDetector;
@@ -82,7 +82,7 @@ public final class RunningNode implements AutoCloseable {
     /** The counters of the servers. */
     public final Counters counters;
 
-    public final FakeMetrics metrics = new FakeMetrics(new HttpCounters());
+    public final FakeMetrics metrics = new FakeMetrics();
     /** The monotonic clock. Until {@link #startTimers}, rate limits do not refill and timeouts do not expire by themselves. */
     public final AtomicLong nanos = new AtomicLong();
 
@@ -134,7 +134,7 @@ public final class RunningNode implements AutoCloseable {
                 ThroughGateway.running().add(this);
             } else {
                 gateway = Optional.empty();
-                http = serve(settings, node, node, cell, metrics.observed(), withFaults, neighbors);
+                http = serve(settings, node, node, cell, metrics, withFaults, neighbors);
             }
             counters = Counters.of(http);
             OPEN.incrementAndGet();
@@ -152,13 +152,7 @@ public final class RunningNode implements AutoCloseable {
             FakeCell own = new FakeCell(one.name(), half);
             own.mergeMap(map);
             FeatureHost servers = serve(
-                    TestSettings.behindGateway(settings),
-                    half,
-                    half,
-                    own,
-                    Observability.none(),
-                    false,
-                    Optional.empty());
+                    TestSettings.behindGateway(settings), half, half, own, new FakeMetrics(), false, Optional.empty());
             cells.add(servers);
             urls.add(one.name() + "=http://127.0.0.1:" + servers.adminAddress().getPort());
         }
@@ -222,15 +216,23 @@ public final class RunningNode implements AutoCloseable {
             Writes taps,
             Reads reads,
             OwnCell own,
-            Observability observed,
+            FakeMetrics observed,
             boolean withFaults,
             Optional<LocalServers> neighbors)
             throws IOException {
         NodeView view = reads == node ? node : viewOf(own);
-        Backend backend = new Backend(view, reads, WriteSubmitter.inCell(taps, own), observed, clock, this::nanoTime);
+        Backend backend = new Backend(
+                view,
+                reads,
+                WriteSubmitter.inCell(taps, own),
+                new Supervisor(),
+                observed.counters,
+                observed,
+                clock,
+                this::nanoTime);
         return FeatureHost.start(settings, backend, services -> {
             Features.OfNode features = new Features.OfNode(services, view, own);
-            HotPosts posts = observed.scraper() instanceof HotPosts hot ? hot : HotPosts.NONE;
+            HotPosts posts = observed == metrics ? metrics : HotPosts.NONE;
             List<Feature> all = new ArrayList<>(features.forClients(node, node, node.events, posts, neighbors));
             all.addAll(features.forOperators(
                     audits,
@@ -238,6 +240,7 @@ public final class RunningNode implements AutoCloseable {
                     backups,
                     erasures,
                     splits,
+                    observed,
                     withFaults ? Optional.of(faults) : Optional.empty(),
                     new TreeMap<>(Map.of("cluster", "test", "shards", "4"))));
             all.replaceAll(replacement);

@@ -161,6 +161,11 @@ public final class Engine implements Monitored {
         }
     }
 
+    /** Adds a listener after {@link #start}. It is notified of later events only, after the other listeners. */
+    public void addListener(EngineListener listener) {
+        listeners.add(listener);
+    }
+
     /** A writer handles its own errors, but if it dies anyway, the generation fails so that no write waits for it. */
     private void runWriter(Writer writer) {
         try {

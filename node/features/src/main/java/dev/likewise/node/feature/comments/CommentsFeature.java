@@ -1,8 +1,6 @@
 package dev.likewise.node.feature.comments;
 
 import static io.netty.handler.codec.http.HttpMethod.DELETE;
-import static io.netty.handler.codec.http.HttpMethod.PATCH;
-import static io.netty.handler.codec.http.HttpMethod.POST;
 import static io.netty.handler.codec.http.HttpMethod.PUT;
 
 import dev.likewise.crdt.ReplicaId;
@@ -26,10 +24,9 @@ import dev.likewise.node.telemetry.MetricWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Comments and their moderation on a node. {@link GatewayComments} is the gateway's counterpart. */
+/** Comments and their moderation on a node. {@code GatewayComments} is the gateway's counterpart. */
 public final class CommentsFeature implements Feature, PostExtra {
     /** The internal route that returns each post's members for {@code with=comments}, as the caller sees them. */
     public static final String PREVIEWS = InternalRoutes.path("previews");
@@ -38,10 +35,6 @@ public final class CommentsFeature implements Feature, PostExtra {
 
     /** The maximum number of previews in one request. Each may need an initial scan and has up to 20 kB of text. */
     public static final int PREVIEWS_MAX = 50;
-
-    public static final String COMMENTS = "/v1/posts/{post}/comments";
-    private static final String COMMENT = COMMENTS + "/{id}";
-    public static final String COMMENT_LIKE = COMMENT + "/like";
 
     private final SharedServices shared;
     private final Services services;
@@ -77,55 +70,33 @@ public final class CommentsFeature implements Feature, PostExtra {
         authors = new AuthorRoutes(shared, admission);
     }
 
-    /**
-     * Returns the public routes in the order of the documentation.
-     *
-     * @param bind maps a node's handler to the route to register, so that a gateway can substitute its own
-     */
-    public static List<RouteSpec> routeTable(Function<Function<CommentsFeature, Route>, Route> bind) {
-        Stream<RouteSpec> ofUsers = Stream.of(
-                RouteSpec.changeWithBody(POST, COMMENTS, bind.apply(feature -> feature.writes::add)),
-                RouteSpec.get(COMMENTS, bind.apply(feature -> feature.pages::comments)),
-                RouteSpec.get(COMMENT, bind.apply(feature -> feature.pages::comment)),
-                RouteSpec.get(COMMENT + "/replies", bind.apply(feature -> feature.pages::replies)),
-                RouteSpec.changeWithBody(PATCH, COMMENT, bind.apply(feature -> feature.writes::edit)),
-                RouteSpec.change(DELETE, COMMENT, bind.apply(feature -> feature.moderation::delete))
-                        .allow(Role.MODERATOR),
-                RouteSpec.change(PUT, COMMENT_LIKE, bind.apply(feature -> feature.writes::like)),
-                RouteSpec.change(DELETE, COMMENT_LIKE, bind.apply(feature -> feature.writes::like)),
-                RouteSpec.change(PUT, COMMENT + "/pin", bind.apply(feature -> feature.authors::pin)),
-                RouteSpec.change(DELETE, COMMENT + "/pin", bind.apply(feature -> feature.authors::pin)),
-                RouteSpec.changeWithBody(POST, COMMENT + "/reports", bind.apply(feature -> feature.moderation::report)),
-                RouteSpec.changeWithBody(PUT, COMMENT + "/status", bind.apply(feature -> feature.moderation::setStatus))
-                        .allow(Role.MODERATOR),
-                RouteSpec.changeWithBody(POST, COMMENT + "/appeal", bind.apply(feature -> feature.moderation::appeal)),
-                RouteSpec.get("/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::getPolicy)),
-                RouteSpec.changeWithBody(
-                        PUT, "/v1/posts/{post}/comment-settings", bind.apply(feature -> feature.authors::putPolicy)),
-                RouteSpec.get("/v1/me/hidden-words", bind.apply(feature -> feature.authors::words)),
-                RouteSpec.changeWithBody(
-                        PUT, "/v1/me/hidden-words", bind.apply(feature -> feature.authors::putHiddenWords)));
-        Stream<RouteSpec> ofModerators = moderatorRoutes(
-                "/v1/moderation",
-                "/queue",
-                handler -> bind.apply(feature -> feature.requiringScope(handler.apply(feature))));
-        return Stream.concat(ofUsers, ofModerators.map(spec -> spec.allow(Role.MODERATOR)))
-                .toList();
+    private Route handler(CommentRoute route) {
+        return switch (route) {
+            case ADD -> writes::add;
+            case LIST -> pages::comments;
+            case READ -> pages::comment;
+            case LIST_REPLIES -> pages::replies;
+            case EDIT -> writes::edit;
+            case REMOVE -> moderation::delete;
+            case LIKE, UNLIKE -> writes::like;
+            case PIN, UNPIN -> authors::pin;
+            case REPORT -> moderation::report;
+            case SET_STATUS -> moderation::setStatus;
+            case APPEAL -> moderation::appeal;
+            case READ_SETTINGS -> authors::getPolicy;
+            case WRITE_SETTINGS -> authors::putPolicy;
+            case READ_HIDDEN_WORDS -> authors::words;
+            case WRITE_HIDDEN_WORDS -> authors::putHiddenWords;
+            case LIST_QUEUE -> forModerators(reviews::queue);
+            case LIST_RECENT -> forModerators(reviews::recent);
+            case REVIEW -> forModerators(reviews::comment);
+            case LIST_BANS -> forModerators(bans::page);
+            case BAN -> forModerators(bans::ban);
+            case LIFT_BAN -> forModerators(bans::lift);
+        };
     }
 
-    /** Returns the routes that only moderators use, which both ports have under different paths. */
-    private static Stream<RouteSpec> moderatorRoutes(
-            String prefix, String queue, Function<Function<CommentsFeature, Route>, Route> bind) {
-        return Stream.of(
-                RouteSpec.get(prefix + queue, bind.apply(feature -> feature.reviews::queue)),
-                RouteSpec.get(prefix + "/comments", bind.apply(feature -> feature.reviews::recent)),
-                RouteSpec.get(prefix + "/comments/{id}", bind.apply(feature -> feature.reviews::comment)),
-                RouteSpec.get(prefix + "/bans", bind.apply(feature -> feature.bans::page)),
-                RouteSpec.changeWithBody(PUT, prefix + "/bans/{account}", bind.apply(feature -> feature.bans::ban)),
-                RouteSpec.change(DELETE, prefix + "/bans/{account}", bind.apply(feature -> feature.bans::lift)));
-    }
-
-    private Route requiringScope(Route route) {
+    private Route forModerators(Route route) {
         return (request, responder) -> {
             services.credentials().requireScope(request, ModerationRoutes.SCOPE);
             inFirstCell(route).handle(request, responder);
@@ -144,18 +115,22 @@ public final class CommentsFeature implements Feature, PostExtra {
 
     @Override
     public List<RouteSpec> routes() {
-        return routeTable(handler -> handler.apply(this)).stream()
+        return CommentRoute.table(this::handler).stream()
                 .map(services::afterInitialSync)
                 .toList();
     }
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        RouteSpec verdict = RouteSpec.changeWithBody(
-                PUT, "/v1/admin/comments/{id}/status", inFirstCell(moderation::setStatusAsAdmin));
-        return Stream.concat(
-                        moderatorRoutes("/v1/admin", "/comments/queue", handler -> inFirstCell(handler.apply(this))),
-                        Stream.of(verdict))
+        return Stream.of(
+                        RouteSpec.get("/v1/admin/comments/queue", reviews::queue),
+                        RouteSpec.get("/v1/admin/comments", reviews::recent),
+                        RouteSpec.get("/v1/admin/comments/{id}", reviews::comment),
+                        RouteSpec.get("/v1/admin/bans", bans::page),
+                        RouteSpec.changeWithBody(PUT, "/v1/admin/bans/{account}", bans::ban),
+                        RouteSpec.change(DELETE, "/v1/admin/bans/{account}", bans::lift),
+                        RouteSpec.changeWithBody(PUT, "/v1/admin/comments/{id}/status", moderation::setStatusAsAdmin))
+                .map(spec -> spec.with(inFirstCell(spec.route())))
                 .map(spec -> services.afterInitialSync(spec).allow(Role.MODERATOR))
                 .toList();
     }

@@ -1,6 +1,6 @@
 /**
  * Comments and their moderation ({@code docs/how-to/integrate/comments.md}).
- * {@link dev.likewise.node.feature.comments.CommentsFeature} lists the routes.
+ * {@link dev.likewise.node.feature.comments.CommentRoute} lists the routes.
  *
  * <pre>
  * write   WriteRoutes -> CommentAdmission (policy, hidden words, filter hook) -> RegisterWriter

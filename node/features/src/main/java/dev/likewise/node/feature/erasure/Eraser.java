@@ -22,7 +22,6 @@ import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.telemetry.HealthCheck;
-import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * Runs the erasures of a node: it accepts requests, drives {@link ErasureRounds} in the background, and schedules the
  * scrubs. Thread-safe.
  */
-public final class Eraser implements Erasures, Monitored {
+public final class Eraser implements Erasures {
     private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
     private static final int BATCH = 1_000;
     private static final Duration PASS_INTERVAL = Duration.ofMillis(250);

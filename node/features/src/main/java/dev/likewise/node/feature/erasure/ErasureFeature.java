@@ -13,6 +13,8 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,16 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
     @Override
     public void start(HttpServer publicPort) {
         erasures.start();
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        erasures.writeMetrics(out);
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        erasures.checkHealth(check);
     }
 
     @Override

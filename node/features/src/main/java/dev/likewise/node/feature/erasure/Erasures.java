@@ -3,6 +3,7 @@ package dev.likewise.node.feature.erasure;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.likewise.node.telemetry.Monitored;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * Thread-safe; never blocks. If the node cannot perform an operation now, its result fails with an
  * {@link IllegalStateException} that gives the reason.
  */
-public interface Erasures {
+public interface Erasures extends Monitored {
     /** The maximum number of users, and of posts, in one call. */
     int REQUESTS_MAX = 1_000;
 

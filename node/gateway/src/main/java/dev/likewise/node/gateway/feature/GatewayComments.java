@@ -6,6 +6,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.cells.link.InternalRoutes.ByPost;
+import dev.likewise.node.feature.comments.CommentRoute;
 import dev.likewise.node.feature.comments.CommentsFeature;
 import dev.likewise.node.feature.comments.WriteRoutes;
 import dev.likewise.node.gateway.CellResponses;
@@ -18,7 +19,6 @@ import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.service.RegisterReader;
@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
  * Comments and moderation on a gateway. All their data lives in the first cell, so a node of that cell runs the route,
  * including admission, and the gateway relays its response. Thread-safe.
  */
-public final class GatewayComments implements Feature, Route, PostExtra {
+public final class GatewayComments implements Feature, PostExtra {
     /** The approximate memory of the previews of one post. */
     private static final int PREVIEW_BYTES = 4 << 10;
 
@@ -49,13 +49,12 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         this.shared = shared;
         this.services = shared.services();
         this.cells = cells;
-
         this.rates = services.rates();
     }
 
     @Override
     public List<RouteSpec> routes() {
-        return CommentsFeature.routeTable(handler -> this);
+        return CommentRoute.table(route -> (request, responder) -> relay(route, request, responder));
     }
 
     @Override
@@ -72,19 +71,21 @@ public final class GatewayComments implements Feature, Route, PostExtra {
      * Relays a request. If the response to a write is lost, the client receives 503, because {@link Cells#requestWrite} does
      * not resend it.
      */
-    @Override
-    public void handle(Request request, Responder responder) {
+    private void relay(CommentRoute route, Request request, Responder responder) {
         String user = request.caller().user();
         // Check credentials here, because the node may identify users differently and would request the wrong ones.
         boolean needsUser = !request.isSafe() || !request.hasPath("post");
         if (needsUser && services.credentials().areMissing(request)) {
             throw services.credentials().missing();
         }
-        boolean dependsOnKey = !request.isSafe() && dependsOnKey(request);
+        boolean dependsOnKey = dependsOnKey(route, request);
         shared.reader().run(responder, reader -> {
             ForwardedRead.Builder call =
                     request.toCell(rates.clientOf(request)).setHidesCounts(mayHideCounts(reader, user));
-            followedAuthor(request, reader).ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
+            if (route == CommentRoute.ADD) {
+                followedAuthor(request, reader)
+                        .ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
+            }
             CompletableFuture<Response> response = CellResponses.traced(request.context(), span -> {
                 call.setOrigin(span.toOrigin());
                 return request.isSafe()
@@ -100,25 +101,24 @@ public final class GatewayComments implements Feature, Route, PostExtra {
         return reader.ifAvailable(() -> Visibility.hidesAllCounts(reader, user)).orElse(true);
     }
 
-    /** Returns the post's author if one of their followers adds a comment. The first cell may not have that follow. */
+    /** Returns the post's author if the user follows them. The first cell may not have that follow. */
     private Optional<String> followedAuthor(Request request, RegisterReader reader) {
         String user = request.caller().user();
-        boolean addsComment = !request.isSafe() && request.spec().template().equals(CommentsFeature.COMMENTS);
-        return addsComment && user != null && shared.relations().follows().isPresent()
+        return user != null && shared.relations().follows().isPresent()
                 ? reader.author(request.pathId("post"))
                         .filter(author -> shared.relations().isFollower(reader, user, author))
                 : Optional.empty();
     }
 
     /** Returns whether only its idempotency record makes a retry of a write safe. Most routes ignore the key. */
-    private boolean dependsOnKey(Request request) {
-        return switch (request.spec().template()) {
-            case CommentsFeature.COMMENTS ->
+    private boolean dependsOnKey(CommentRoute route, Request request) {
+        return switch (route) {
+            case ADD ->
                 TapRoute.idempotencyKey(request).isPresent()
                         && JsonBody.read(request.body(), WriteRoutes.CommentBody.class)
                                 .id()
                                 .isEmpty();
-            case CommentsFeature.COMMENT_LIKE -> new TapRoute(shared, true).dependsOnKey(request);
+            case LIKE, UNLIKE -> new TapRoute(shared, true).dependsOnKey(request);
             default -> false;
         };
     }

@@ -1,7 +1,6 @@
 package dev.likewise.node.ops.admin;
 
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.host.Observability.Scraper;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
@@ -22,18 +21,14 @@ import java.util.Map;
  *
  * @param config the effective settings by name
  */
-public record ProcessRoutes(Services services, Map<String, String> config) implements Feature {
+public record ProcessRoutes(Services services, Scraper scraper, Map<String, String> config) implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
                 RouteSpec.show("/healthz", () -> Map.of("status", "ok")).allowAnyone(),
                 RouteSpec.get("/readyz", (request, responder) -> StatusRoutes.readiness(services, request, responder))
                         .allowAnyone(),
-                RouteSpec.get(
-                                "/metrics",
-                                Media.TEXT,
-                                new MetricsRoute(
-                                        services.backend().observability().scraper(), services.pool()))
+                RouteSpec.get("/metrics", Media.TEXT, new MetricsRoute(scraper, services.pool()))
                         .allow(Role.METRICS, Role.OPERATOR),
                 RouteSpec.show("/v1/admin/config", () -> Map.of("settings", config))
                         .allow(Role.OPERATOR));

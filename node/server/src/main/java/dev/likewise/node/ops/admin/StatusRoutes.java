@@ -31,10 +31,12 @@ public final class StatusRoutes implements Feature {
     private final Services services;
     private final OwnCell cell;
     private final Audits auditor;
+    private final Scraper scraper;
     private final NodeView view;
     private final Instant started;
 
-    public StatusRoutes(Services services, NodeView view, OwnCell cell, Audits auditor) {
+    public StatusRoutes(Services services, NodeView view, OwnCell cell, Audits auditor, Scraper scraper) {
+        this.scraper = scraper;
         this.services = services;
         this.view = view;
         this.cell = cell;
@@ -60,11 +62,7 @@ public final class StatusRoutes implements Feature {
     }
 
     private void stats(Request request, Responder responder) {
-        services.pool()
-                .runMonitoring(
-                        responder,
-                        () -> responder.respond(Response.json(
-                                services.backend().observability().scraper().stats())));
+        services.pool().runMonitoring(responder, () -> responder.respond(Response.json(scraper.stats())));
     }
 
     /**

@@ -2,15 +2,14 @@ package dev.likewise.node.ops.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.likewise.node.api.NodeStats;
-import dev.likewise.node.host.Observability;
-import dev.likewise.node.host.Observability.Scraper;
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.ops.admin.Scraper;
 import dev.likewise.node.runtime.engine.EngineListener;
 import dev.likewise.node.telemetry.LogStream;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
-import dev.likewise.node.work.Supervisor;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -91,9 +90,14 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
         return out;
     }
 
-    /** Returns what the HTTP servers need to record and export these metrics. */
-    public Observability observability(Supervisor supervisor) {
-        return new Observability(counters, requests, this, supervisor);
+    /** Returns the counters that the HTTP servers increment. */
+    public HttpCounters counters() {
+        return counters;
+    }
+
+    /** Returns the recorder of responses. */
+    public RequestObserver requests() {
+        return requests;
     }
 
     /** Returns the component that checks the error budgets of requests. */

@@ -10,6 +10,8 @@ import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.host.Backend;
 import dev.likewise.node.host.FeatureHost;
+import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.testing.Http2Client;
 import dev.likewise.node.testing.RawClient;
 import dev.likewise.node.testing.RunningNode;
@@ -189,7 +191,16 @@ public class DrainTest {
         try (RunningNode running = new RunningNode()) {
             InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
             ApiSettings taken = TestSettings.of(running.http.httpAddress(), free, 1);
-            Backend backend = running.http.services().backend();
+            Services used = running.http.services();
+            Backend backend = new Backend(
+                    used.view(),
+                    used.reads(),
+                    used.writes(),
+                    used.supervisor(),
+                    used.counters(),
+                    RequestObserver.NONE,
+                    used.clock(),
+                    used.nanos());
 
             assertThatThrownBy(() -> FeatureHost.start(taken, backend, services -> List.of()))
                     .isInstanceOf(IOException.class)

@@ -1018,6 +1018,7 @@ paths:
   /v1/views:
     post:
       operationId: views
+      x-feature: viewers
       tags: [Viewers and trending]
       summary: Record views of posts
       description: >-
@@ -1059,6 +1060,7 @@ paths:
   /v1/trending:
     get:
       operationId: trending
+      x-feature: trending
       tags: [Viewers and trending]
       x-also-on-admin-port: true
       security:
@@ -1358,6 +1360,7 @@ paths:
   /v1/relations:
     get:
       operationId: relations
+      x-feature: relations
       tags: [Relations]
       x-exempt-from-private-reads: true
       summary: List the declared relations
@@ -1377,6 +1380,7 @@ paths:
   /v1/me/relations/{relation}/{target}:
     put:
       operationId: addRelation
+      x-feature: relations
       tags: [Relations]
       summary: Add a target, for example follow a user
       description: >-
@@ -1409,6 +1413,7 @@ paths:
           $ref: "#/components/responses/Problem"
     delete:
       operationId: removeRelation
+      x-feature: relations
       tags: [Relations]
       summary: Remove a target, for example unfollow a user
       description: >-
@@ -1437,6 +1442,7 @@ paths:
   /v1/relations/{relation}:
     get:
       operationId: relationCounts
+      x-feature: relations
       tags: [Relations]
       summary: Get the counts of several targets
       description: >-
@@ -1469,6 +1475,7 @@ paths:
   /v1/relations/{relation}/{target}:
     get:
       operationId: relationCount
+      x-feature: relations
       tags: [Relations]
       summary: Get the count of a target, for example its followers
       description: >-
@@ -1501,6 +1508,7 @@ paths:
   /v1/relations/{relation}/{target}/users:
     get:
       operationId: relationUsers
+      x-feature: relations
       tags: [Relations]
       summary: List the users of a target, for example its followers
       description: >-
@@ -1531,6 +1539,7 @@ paths:
   /v1/relations/{relation}/{target}/stream:
     get:
       operationId: relationStream
+      x-feature: relations
       tags: [Live counts]
       summary: Stream the count of a target
       description: >-
@@ -1555,6 +1564,7 @@ paths:
   /v1/me/relations/{relation}:
     get:
       operationId: myTargets
+      x-feature: relations
       tags: [Relations]
       summary: List the user's targets, for example their bookmarks
       description: >-
@@ -1584,6 +1594,7 @@ paths:
   /v1/users/{actor}/relations/{relation}:
     get:
       operationId: userTargets
+      x-feature: relations
       tags: [Relations]
       summary: List any user's targets, for example whom they follow
       description: >-
@@ -1615,6 +1626,7 @@ paths:
   /v1/users/{actor}/relations/{relation}/count:
     get:
       operationId: userTargetCount
+      x-feature: relations
       tags: [Relations]
       summary: Count any user's targets
       description: >-
@@ -1648,6 +1660,7 @@ paths:
       - $ref: "#/components/parameters/session"
     post:
       operationId: addComment
+      x-feature: comments
       tags: [Comments]
       summary: Add a comment or a reply
       description: >-
@@ -1685,6 +1698,7 @@ paths:
           $ref: "#/components/responses/Problem"
     get:
       operationId: comments
+      x-feature: comments
       tags: [Comments]
       summary: List the comments of a post
       description: Returns the top-level comments that the user may see.
@@ -1728,6 +1742,7 @@ paths:
       - $ref: "#/components/parameters/session"
     get:
       operationId: comment
+      x-feature: comments
       tags: [Comments]
       summary: Get a comment
       description: A token with the scope `moderate` can read a comment of any status.
@@ -1744,6 +1759,7 @@ paths:
           $ref: "#/components/responses/Problem"
     patch:
       operationId: editComment
+      x-feature: comments
       tags: [Comments]
       summary: Edit a comment
       description: >-
@@ -1772,6 +1788,7 @@ paths:
           $ref: "#/components/responses/Problem"
     delete:
       operationId: deleteComment
+      x-feature: comments
       tags: [Comments]
       summary: Delete a comment
       description: >-
@@ -1796,6 +1813,7 @@ paths:
   /v1/posts/{post}/comments/{id}/replies:
     get:
       operationId: replies
+      x-feature: comments
       tags: [Comments]
       summary: List the replies to a comment
       description: Oldest first.
@@ -1837,6 +1855,7 @@ paths:
       - $ref: "#/components/parameters/idempotencyKey"
     put:
       operationId: likeComment
+      x-feature: comments
       tags: [Comments]
       summary: Like a comment
       responses:
@@ -1860,6 +1879,7 @@ paths:
           $ref: "#/components/responses/Problem"
     delete:
       operationId: unlikeComment
+      x-feature: comments
       tags: [Comments]
       summary: Unlike a comment
       description: Succeeds even if the comment no longer exists.
@@ -1887,6 +1907,7 @@ paths:
       - $ref: "#/components/parameters/session"
     put:
       operationId: pinComment
+      x-feature: comments
       tags: [Comments]
       summary: Pin a comment
       description: >-
@@ -1909,6 +1930,7 @@ paths:
           $ref: "#/components/responses/Problem"
     delete:
       operationId: unpinComment
+      x-feature: comments
       tags: [Comments]
       summary: Unpin a comment
       description: Allowed for the post's author and for tokens with the scope `posts:write`.
@@ -1926,6 +1948,7 @@ paths:
   /v1/posts/{post}/comments/{id}/reports:
     post:
       operationId: reportComment
+      x-feature: comments
       tags: [Moderation]
       summary: Report a comment
       description: >-
@@ -1962,6 +1985,7 @@ paths:
   /v1/posts/{post}/comments/{id}/appeal:
     post:
       operationId: appealComment
+      x-feature: comments
       tags: [Moderation]
       summary: Appeal the verdict on one's own comment
       description: >-
@@ -1999,6 +2023,7 @@ paths:
   /v1/posts/{post}/comments/{id}/status:
     put:
       operationId: putCommentStatus
+      x-feature: comments
       tags: [Moderation]
       summary: Set the status of a comment
       description: |
@@ -2037,6 +2062,7 @@ paths:
   /v1/moderation/queue:
     get:
       operationId: moderationQueue
+      x-feature: comments
       tags: [Moderation]
       summary: List the comments that await moderation
       description: Oldest first. Requires the scope `moderate`.
@@ -2057,6 +2083,7 @@ paths:
   /v1/moderation/comments:
     get:
       operationId: recentComments
+      x-feature: comments
       tags: [Moderation]
       summary: List the recent comments under all posts
       description: >-
@@ -2081,6 +2108,7 @@ paths:
   /v1/moderation/bans:
     get:
       operationId: bans
+      x-feature: comments
       tags: [Moderation]
       summary: List the bans that are in effect
       description: >-
@@ -2105,6 +2133,7 @@ paths:
       - $ref: "#/components/parameters/account"
     put:
       operationId: ban
+      x-feature: comments
       tags: [Moderation]
       summary: Ban a user from the comments of all posts
       description: >-
@@ -2129,6 +2158,7 @@ paths:
           $ref: "#/components/responses/Problem"
     delete:
       operationId: liftBan
+      x-feature: comments
       tags: [Moderation]
       summary: Lift a ban
       description: >-
@@ -2148,6 +2178,7 @@ paths:
   /v1/moderation/comments/{id}:
     get:
       operationId: reviewComment
+      x-feature: comments
       tags: [Moderation]
       summary: Get any comment with its reports
       description: Requires the scope `moderate`.
@@ -2171,6 +2202,7 @@ paths:
       - $ref: "#/components/parameters/post"
     get:
       operationId: commentSettings
+      x-feature: comments
       tags: [Settings]
       summary: Get the comment settings of a post
       responses:
@@ -2188,6 +2220,7 @@ paths:
           $ref: "#/components/responses/Problem"
     put:
       operationId: putCommentSettings
+      x-feature: comments
       tags: [Settings]
       summary: Replace the comment settings of a post
       description: >-
@@ -2284,6 +2317,7 @@ paths:
   /v1/me/followers/{other}:
     delete:
       operationId: removeFollower
+      x-feature: relations
       tags: [Relations]
       summary: Remove a follower
       description: >-
@@ -2374,6 +2408,7 @@ paths:
       - $ref: "#/components/parameters/userQuery"
     get:
       operationId: hiddenWords
+      x-feature: comments
       tags: [Moderation]
       summary: Get the user's hidden words
       description: A new comment on the user's posts is hidden if it contains one of these words.
@@ -2394,6 +2429,7 @@ paths:
           $ref: "#/components/responses/Problem"
     put:
       operationId: putHiddenWords
+      x-feature: comments
       tags: [Moderation]
       summary: Replace the user's hidden words
       description: Concurrent updates in different regions are resolved by last writer wins.
@@ -3005,6 +3041,7 @@ paths:
   /v1/admin/comments/queue:
     get:
       operationId: adminQueue
+      x-feature: comments
       tags: ["Admin: moderation"]
       security:
         - {}
@@ -3028,6 +3065,7 @@ paths:
   /v1/admin/comments:
     get:
       operationId: adminRecentComments
+      x-feature: comments
       tags: ["Admin: moderation"]
       security:
         - {}
@@ -3053,6 +3091,7 @@ paths:
   /v1/admin/bans:
     get:
       operationId: adminBans
+      x-feature: comments
       tags: ["Admin: moderation"]
       security:
         - {}
@@ -3079,6 +3118,7 @@ paths:
       - $ref: "#/components/parameters/account"
     put:
       operationId: adminBan
+      x-feature: comments
       tags: ["Admin: moderation"]
       security:
         - {}
@@ -3104,6 +3144,7 @@ paths:
           $ref: "#/components/responses/Problem"
     delete:
       operationId: adminLiftBan
+      x-feature: comments
       tags: ["Admin: moderation"]
       security:
         - {}
@@ -3125,6 +3166,7 @@ paths:
   /v1/admin/comments/{id}:
     get:
       operationId: adminReviewComment
+      x-feature: comments
       tags: ["Admin: moderation"]
       security:
         - {}
@@ -3149,6 +3191,7 @@ paths:
   /v1/admin/comments/{id}/status:
     put:
       operationId: adminPutCommentStatus
+      x-feature: comments
       tags: ["Admin: moderation"]
       security:
         - {}
@@ -6150,7 +6193,7 @@ components:
           type: boolean
     Problem:
       description: >-
-        The `default` response of an operation covers the statuses that any request can receive: 400, 401, 404, 405, 406,
+        The `default` response of an operation covers the statuses that any request can receive: 400, 401, 403, 404, 405, 406,
         408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
       type: object
       required: [type, title, status, detail]
@@ -6164,6 +6207,7 @@ components:
             - /problems/insufficient-scope
             - /problems/foreign-request
             - /problems/work-required
+            - /problems/feature-disabled
             - /problems/not-allowed
             - /problems/comments-closed
             - /problems/banned
@@ -6213,6 +6257,9 @@ components:
           type: string
         request_id:
           description: The `X-Request-Id` of the response.
+          type: string
+        feature:
+          description: With `feature-disabled`, the name that is missing from the setting `features`.
           type: string
         challenge:
           description: With `work-required`, the string to solve.

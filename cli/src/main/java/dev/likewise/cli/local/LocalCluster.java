@@ -16,6 +16,7 @@ import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
+import dev.likewise.node.config.FeatureSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.VisitorTokens;
@@ -139,7 +140,7 @@ final class LocalCluster implements AutoCloseable {
                     .with("http", hosts.clients() + ":" + ports.http(k))
                     .with("admin", hosts.operators() + ":" + ports.admin(k))
                     .with("drain-notice", "0ms");
-            Map<String, String> shared = settingsWithAuth();
+            Map<String, String> shared = settingsWithDefaults();
             shared.keySet().retainAll(config.effective().keySet());
             config = config.with(shared);
             return ports.redisBase() == null ? config : config.with("redis", hosts.clients() + ":" + ports.redis(k));
@@ -210,15 +211,16 @@ final class LocalCluster implements AutoCloseable {
                             ports.redisBase() == null
                                     ? config
                                     : config.with("redis", hosts.clients() + ":" + ports.redis(k)))
-                    .with(settingsWithAuth());
+                    .with(settingsWithDefaults());
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
         }
     }
 
-    /** Adds visitors, unless the user has chosen an {@code auth} without them, which would reject their key. */
-    private Map<String, String> settingsWithAuth() {
+    /** Enables all features. Adds visitors, unless the user has chosen an {@code auth} without them, which would reject their key. */
+    private Map<String, String> settingsWithDefaults() {
         Map<String, String> all = new TreeMap<>(settings);
+        all.putIfAbsent("features", FeatureSettings.ALL.text());
         all.putIfAbsent("auth", defaultAuth(settings));
         if (all.get("auth").contains("visitor")) {
             all.computeIfAbsent("visitor-key-file", name -> visitorKey().toString());

@@ -1,5 +1,11 @@
 package dev.likewise.node;
 
+import static dev.likewise.node.config.FeatureName.COMMENTS;
+import static dev.likewise.node.config.FeatureName.RELATIONS;
+import static dev.likewise.node.config.FeatureName.SAMPLE;
+import static dev.likewise.node.config.FeatureName.TRENDING;
+import static dev.likewise.node.config.FeatureName.VIEWERS;
+
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.EventLog;
@@ -24,12 +30,14 @@ import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.likes.LikesFeature;
 import dev.likewise.node.feature.likes.WarmRoute;
 import dev.likewise.node.feature.live.LiveFeature;
+import dev.likewise.node.feature.relations.BlockRoutes;
 import dev.likewise.node.feature.relations.RelationsFeature;
 import dev.likewise.node.feature.sample.SampleExtra;
 import dev.likewise.node.feature.sample.SampleFeature;
 import dev.likewise.node.feature.transfer.ImportRoute;
 import dev.likewise.node.feature.transfer.UserExportRoute;
 import dev.likewise.node.feature.trending.HotPosts;
+import dev.likewise.node.feature.trending.HotPostsFeature;
 import dev.likewise.node.feature.trending.TrendCounter;
 import dev.likewise.node.feature.trending.TrendingFeature;
 import dev.likewise.node.feature.viewers.ViewersFeature;
@@ -68,7 +76,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The features that a node and a gateway run, in the order in which they start. */
+/** The features that a node and a gateway run, in the order in which they start. Those that are added with {@link Services#ifEnabled} depend on the setting {@code features}. */
 public final class Features {
     private Features() {}
 
@@ -138,11 +146,12 @@ public final class Features {
                             List.of(comments, relations.extra(), viewers),
                             new SampleExtra(shared, sample),
                             request -> new WarmRoute.Warmed(request.posts().size(), 1, 0)),
-                    relations,
-                    comments,
-                    viewers,
-                    sample,
-                    new TrendingFeature(shared, hotPosts),
+                    services.ifEnabled(RELATIONS, relations),
+                    services.ifEnabled(COMMENTS, comments),
+                    services.ifEnabled(VIEWERS, viewers),
+                    services.ifEnabled(SAMPLE, sample),
+                    services.ifEnabled(TRENDING, new TrendingFeature(shared, hotPosts)),
+                    new HotPostsFeature(shared, hotPosts),
                     new ChangesFeature(events, view, cell, shared),
                     new ImportRoute(shared, cell, view),
                     new UserExportRoute(events, shared, cell, view),
@@ -200,11 +209,11 @@ public final class Features {
                         List.of(comments, relations.extra(), viewers),
                         new SampleExtra(shared, new GatewaySample(cells)),
                         warming::warm),
-                relations,
                 warming,
-                comments,
-                viewers,
-                new GatewayTrending(cells, shared),
+                services.ifEnabled(RELATIONS, relations),
+                services.ifEnabled(COMMENTS, comments),
+                services.ifEnabled(VIEWERS, viewers),
+                services.ifEnabled(TRENDING, new GatewayTrending(cells, shared)),
                 new GatewayChanges(cells, services),
                 new ProcessRoutes(services, scraper, config.effective()),
                 new GatewayAdminFeature(() -> client.status(services.limitWarnings()))));
@@ -219,6 +228,7 @@ public final class Features {
         return new ArrayList<>(List.of(
                 shared,
                 live,
+                new BlockRoutes(shared),
                 new VisitorsFeature(shared),
                 new RedisServer(shared, live.counters().pushes(), redis),
                 StaticFiles.forClients()));

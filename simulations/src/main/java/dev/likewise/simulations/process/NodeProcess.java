@@ -1,5 +1,6 @@
 package dev.likewise.simulations.process;
 
+import dev.likewise.node.config.FeatureSettings;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -136,6 +137,9 @@ public final class NodeProcess implements AutoCloseable {
             throw new IllegalStateException(name + " is closed");
         }
         arguments.addAll(List.of("--region=" + region, "--http=" + host + ":" + http, "--admin=" + host + ":" + admin));
+        if (settings.stream().noneMatch(setting -> setting.startsWith("--features"))) {
+            arguments.add("--features=" + FeatureSettings.ALL.text());
+        }
         arguments.addAll(settings);
         Path log = home.resolve(name + ".log");
         if (launcher == null) {

@@ -6,17 +6,22 @@ import java.util.stream.Stream;
 /**
  * Settings that make a real node or gateway independent of the machine that runs the test. With the production
  * defaults, a busy machine looks like a paused process or a failed peer, and a well-filled disk raises an alert. A test
- * of one of these settings overrides it.
+ * of one of these settings overrides it. They also enable all features.
  */
 public final class LenientSettings {
+    /** The value of the setting {@code features} that enables everything. */
+    public static final String ALL_FEATURES = "likes,comments,relations,sample,trending,viewers";
+
     public static final Map<String, String> NODE = Map.of(
+            "features", ALL_FEATURES,
             "pause-threshold", "30s",
             "link-timeout", "30s",
             "forward-timeout", "30s",
             "acks-timeout", "30s",
             "disk-free-percent-min", "0");
 
-    public static final Map<String, String> GATEWAY = Map.of("pause-threshold", "30s", "link-timeout", "30s");
+    public static final Map<String, String> GATEWAY =
+            Map.of("features", ALL_FEATURES, "pause-threshold", "30s", "link-timeout", "30s");
 
     private LenientSettings() {}
 

@@ -1,6 +1,8 @@
 package dev.likewise.node.api;
 
 import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.config.FeatureName;
+import dev.likewise.node.config.FeatureSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +60,15 @@ public class ServiceException extends RuntimeException {
         return new ServiceException(share ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.OVERLOADED, rejection.message())
                 .retryAfter(retrySeconds)
                 .shed(share ? ShedReason.RATE : ShedReason.BUDGET);
+    }
+
+    /** Returns the error for a request that needs a feature which the settings do not enable. */
+    public static ServiceException featureDisabled(FeatureName feature, FeatureSettings settings) {
+        return new ServiceException(
+                        ErrorCode.FEATURE_DISABLED,
+                        "the feature " + feature.label() + " is disabled (expected: the setting features="
+                                + settings.with(feature).text() + " on every node and gateway)")
+                .withDetail("feature", feature.label());
     }
 
     /** Throws {@link #of(Rejection)} if a budget has rejected the client. */

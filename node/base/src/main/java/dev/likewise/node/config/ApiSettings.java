@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /** The settings of the HTTP servers and of the features behind them. Nodes and gateways share this record. */
 public record ApiSettings(
         PortSettings ports,
+        FeatureSettings features,
         AuthSettings auth,
         RateSettings rates,
         TlsSettings tls,

@@ -122,7 +122,16 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         if (setting.pattern().equals(Setting.ID)) {
             return "1 to 32 of the characters a-z, 0-9 and '-'";
         }
-        return EXPECTED_BY_TYPE.getOrDefault(type, setting.pattern().replace("|", " or "));
+        return EXPECTED_BY_TYPE.getOrDefault(type, pattern().replace("|", " or "));
+    }
+
+    /** An enum without a pattern allows all of its constants. */
+    private String pattern() {
+        return type.isEnum() && setting.pattern().isEmpty()
+                ? String.join(
+                        "|",
+                        Stream.of(type.getEnumConstants()).map(this::format).toList())
+                : setting.pattern();
     }
 
     private Units units() {
@@ -166,7 +175,7 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         if (type == CorsOrigin.class) {
             return CorsOrigin.parse(text);
         }
-        require(text.matches(setting.pattern()));
+        require(text.matches(pattern()));
         return type.isEnum() ? enumConstant(text) : text;
     }
 

@@ -115,6 +115,7 @@ public final class Supervisor implements Monitored {
         FailureHistory history = history(name);
         ThreadFactory named = new DefaultThreadFactory(THREAD_PREFIX + name, true);
         return task -> {
+            history.started = true;
             Thread thread = named.newThread(task);
             thread.setUncaughtExceptionHandler((dead, thrown) -> history.failed(thrown));
             return thread;
@@ -124,6 +125,7 @@ public final class Supervisor implements Monitored {
     /** Creates Netty event loops. A loop that dies loses its connections, and counts as {@link WorkerState#STOPPED}. */
     public EventLoopGroup eventLoops(String name, int threads, IoHandlerFactory io) {
         FailureHistory history = history(name);
+        history.started = true;
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(THREAD_PREFIX + name), io);
         group.forEach(loop -> loop.terminationFuture().addListener(end -> {
@@ -162,9 +164,12 @@ public final class Supervisor implements Monitored {
         return stopReason;
     }
 
-    /** Returns the status of all workers, sorted by name. */
+    /** Returns the status of all workers that have started a thread or have failed, sorted by name. */
     public List<WorkerStatus> statuses() {
-        return workers.values().stream().map(FailureHistory::status).toList();
+        return workers.values().stream()
+                .filter(history -> history.started)
+                .map(FailureHistory::status)
+                .toList();
     }
 
     /** Returns the record of rows that scans on this node have skipped. */
@@ -216,6 +221,7 @@ public final class Supervisor implements Monitored {
     /** The failures of all workers with one name. */
     final class FailureHistory {
         private final String name;
+        private volatile boolean started;
         private long failures;
         private String cause = "";
         private long failedAt;
@@ -231,6 +237,7 @@ public final class Supervisor implements Monitored {
         }
 
         synchronized void failed(Throwable thrown) {
+            started = true;
             boolean first = failures++ == 0;
             failedAt = nanos.getAsLong();
             if (!stopped) {
@@ -243,6 +250,7 @@ public final class Supervisor implements Monitored {
         }
 
         synchronized void stopped(Throwable thrown) {
+            started = true;
             failures++;
             if (!stopped) {
                 stopped = true;

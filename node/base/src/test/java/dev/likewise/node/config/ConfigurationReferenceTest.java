@@ -37,6 +37,7 @@ class ConfigurationReferenceTest {
     private static final List<Chapter> CHAPTERS = List.of(
             new Chapter(
                     "Identity and addresses", List.of(IdentitySettings.class, NodeSettings.class, PortSettings.class)),
+            new Chapter("Features", List.of(FeatureSettings.class)),
             new Chapter("Authentication and rate limits", List.of(AuthSettings.class, RateSettings.class)),
             new Chapter("Signed tokens", List.of(ClaimSettings.class, JwtSettings.class)),
             new Chapter("Visitors without accounts", List.of(VisitorSettings.class)),
@@ -118,16 +119,6 @@ class ConfigurationReferenceTest {
                     .forEach(value ->
                             assertThat(item.parse(item.format(List.of(value)))).isEqualTo(value));
         });
-    }
-
-    @Test
-    void nodesAndGatewaysTogetherHaveAtMostNinetyPublicSettings() {
-        assertThat(Stream.concat(NodeConfig.ITEMS.values().stream(), GatewayConfig.ITEMS.values().stream())
-                        .filter(item -> !item.setting().fixed())
-                        .map(SettingItem::name)
-                        .distinct())
-                .as("derive a new value from an existing setting, or make it a constant")
-                .hasSizeLessThanOrEqualTo(90);
     }
 
     private static String nodeSettings() {

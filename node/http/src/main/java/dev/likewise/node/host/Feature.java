@@ -12,6 +12,8 @@ import java.util.Optional;
 /**
  * One slice of the product: its routes, metrics, health and background work. A node and a gateway each run a list of
  * features in a {@link FeatureHost}, which collects the routes, opens the ports, and then starts the features in order.
+ *
+ * <p>A {@linkplain Services#ifEnabled disabled} feature is created too, so a constructor must not start any work.
  */
 public interface Feature extends Monitored, AutoCloseable {
     /** Returns its routes on the public port. */

@@ -8,6 +8,7 @@ import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.ApiSettings;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
@@ -48,6 +49,26 @@ public record Services(
         Supervisor supervisor,
         Clock clock,
         LongSupplier nanos) {
+    /** Returns a feature if the settings enable it, and otherwise a substitute that only rejects its requests. */
+    public Feature ifEnabled(FeatureName name, Feature feature) {
+        return isEnabled(name) ? feature : new DisabledFeature(name, settings.features(), feature);
+    }
+
+    public boolean isEnabled(FeatureName feature) {
+        return settings.features().has(feature);
+    }
+
+    /**
+     * Guards a use of a feature outside its own routes.
+     *
+     * @throws ServiceException 403 if the feature is disabled
+     */
+    public void requireEnabled(FeatureName feature) {
+        if (!isEnabled(feature)) {
+            throw ServiceException.featureDisabled(feature, settings.features());
+        }
+    }
+
     /** Returns a warning for the operator about each limit that has recently rejected clients. */
     public List<String> limitWarnings() {
         Stream<Rejection> recent = budgets.usage().stream().flatMap(usage -> usage.recent().stream());

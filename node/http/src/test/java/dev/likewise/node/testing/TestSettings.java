@@ -12,6 +12,7 @@ import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.config.CorsOrigin;
+import dev.likewise.node.config.FeatureSettings;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.config.MemoryShares;
@@ -69,6 +70,7 @@ public final class TestSettings {
     public static ApiSettings usual() {
         return replace(
                 ApiSettings.DEFAULT,
+                FeatureSettings.ALL,
                 ports(FREE, FREE, List.of()),
                 serving(2, 64, SERVING.eventsFollowersMax()),
                 QUICK,
@@ -117,6 +119,7 @@ public final class TestSettings {
                         auth.jwtSettings(),
                         auth.visitorSettings()),
                 new RateSettings(0, 0, List.of(), 0, gateway.rates().newPosts()),
+                gateway.features(),
                 gateway.comments(),
                 gateway.relations(),
                 gateway.viewers());
@@ -222,6 +225,7 @@ public final class TestSettings {
     private static ApiSettings replace(ApiSettings base, Record... sections) {
         return new ApiSettings(
                 pick(base.ports(), sections),
+                pick(base.features(), sections),
                 pick(base.auth(), sections),
                 pick(base.rates(), sections),
                 pick(base.tls(), sections),

@@ -2,6 +2,7 @@ package dev.likewise.node.service;
 
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import java.util.List;
@@ -11,6 +12,9 @@ import java.util.Optional;
 public interface PostExtra {
     /** Returns the value of the {@code with} parameter that selects this extra. */
     String name();
+
+    /** Returns the feature that must be enabled for this extra. */
+    FeatureName feature();
 
     /** Returns the maximum number of posts in a request that includes this extra. */
     default int postsMax() {

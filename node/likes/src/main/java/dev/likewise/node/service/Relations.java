@@ -6,6 +6,8 @@ import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.config.FeatureName;
+import dev.likewise.node.config.FeatureSettings;
 import dev.likewise.node.config.RelationDeclaration;
 import dev.likewise.node.config.RelationSettings;
 import java.util.Collection;
@@ -20,9 +22,11 @@ public final class Relations {
     public static final String FIELD = "relation";
 
     private final SortedMap<String, RelationDeclaration> byName;
+    private final FeatureSettings features;
 
-    Relations(RelationSettings settings) {
+    Relations(RelationSettings settings, FeatureSettings features) {
         this.byName = Collections.unmodifiableSortedMap(settings.byName());
+        this.features = features;
     }
 
     /** Returns all declarations, ordered by name. */
@@ -48,8 +52,15 @@ public final class Relations {
                 .isPresent();
     }
 
-    /** @throws ServiceException 400 if this cannot be a name, or 404 if no relation has it */
+    /**
+     * Returns the relation that a client has named.
+     *
+     * @throws ServiceException 403 if relations are disabled, 400 if this cannot be a name, or 404 if no relation has it
+     */
     public Relation require(String name) {
+        if (!features.has(FeatureName.RELATIONS)) {
+            throw ServiceException.featureDisabled(FeatureName.RELATIONS, features);
+        }
         return find(name)
                 .orElseThrow(() -> ServiceException.field(
                         Relation.NAME.matcher(name).matches() ? ErrorCode.NOT_FOUND : ErrorCode.BAD_REQUEST,

@@ -45,7 +45,8 @@ public final class SharedServices implements Feature {
         reader = new RegisterReader(
                 services.reads(), readRunner, services.supervisor().unreadableRows());
         reactions = new Reactions(services.settings().comments().reactionNames());
-        relations = new Relations(services.settings().relations());
+        relations = new Relations(
+                services.settings().relations(), services.settings().features());
         visibility = new Visibility(services, relations);
         admission = new Admission(services, reader, reactions, visibility);
         followers = new Followers(services, reader, relations, visibility);

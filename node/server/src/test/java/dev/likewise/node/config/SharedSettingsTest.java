@@ -57,6 +57,7 @@ class SharedSettingsTest {
                 setting,
                 switch (setting) {
                     case "auth" -> "jwt";
+                    case "features" -> "comments";
                     case "private-reads", "jwt-allow-anonymous" -> "true";
                     case "likers-visibility" -> "scope";
                     case "trending-visibility" -> "everyone";
@@ -113,6 +114,8 @@ class SharedSettingsTest {
                         FILTER,
                         "tap-age-limit",
                         "60min",
+                        "features",
+                        "viewers,comments,viewers",
                         "rate-user",
                         "5")))
                 .isEqualTo(shared(Map.of(
@@ -124,6 +127,8 @@ class SharedSettingsTest {
                         FILTER + "eu",
                         "tap-age-limit",
                         "1h",
+                        "features",
+                        "likes,comments,viewers",
                         "relation",
                         "saves")));
     }

@@ -116,7 +116,8 @@ class ApiThroughGatewayTest {
 
     @Test
     void eachClassThatStartsANodeRunsHereOrIsExcluded() throws IOException {
-        Set<String> known = new HashSet<>(Set.of("ApiThroughGatewayTest", "GatewayChangesTest", "GatewayTableTest"));
+        Set<String> known = new HashSet<>(
+                Set.of("ApiThroughGatewayTest", "FeaturesTest", "GatewayChangesTest", "GatewayTableTest"));
         EXCLUDED.values().forEach(names -> names.forEach(name -> known.add(name + "Test")));
         Arrays.stream(getClass().getDeclaredClasses())
                 .filter(inner -> inner.isAnnotationPresent(Nested.class))

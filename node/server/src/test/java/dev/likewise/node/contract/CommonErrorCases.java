@@ -45,6 +45,10 @@ final class CommonErrorCases {
                     op -> op.usesSharedResponse(403, "Filtered"),
                     call -> call.on(() -> TestNodes.withRejectingFilter(false)).rejected(403, "rejected-by-filter")),
             new Rule(
+                    "whose feature is disabled",
+                    op -> op.feature().isPresent(),
+                    call -> call.on(TestNodes::withOnlyLikes).rejected(403, "feature-disabled")),
+            new Rule(
                     "above the rate limit",
                     op -> !isAdmin(op),
                     call -> call.on(TestNodes::withTwoRequestsPerAddress)

@@ -3,6 +3,7 @@ package dev.likewise.node.testing;
 import static dev.likewise.node.testing.TestSettings.LONG;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
@@ -48,6 +49,11 @@ public final class TestNodes {
     public static RunningNode withFollows() {
         return new RunningNode(TestSettings.with(
                 GatewayConfig.of("us").with("relation", "follows").api().relations()));
+    }
+
+    /** Creates a node with the default features. */
+    public static RunningNode withOnlyLikes() {
+        return new RunningNode(TestSettings.with(ApiSettings.DEFAULT.features()));
     }
 
     /** Creates a node that is not in chaos mode. */

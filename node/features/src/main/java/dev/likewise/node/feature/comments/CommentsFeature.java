@@ -10,6 +10,7 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.HttpServer;
@@ -145,6 +146,11 @@ public final class CommentsFeature implements Feature, PostExtra {
                             shared, request, post, request.caller().user());
                     return Optional.of(new String(pages.preview(discussion), StandardCharsets.UTF_8));
                 })));
+    }
+
+    @Override
+    public FeatureName feature() {
+        return FeatureName.COMMENTS;
     }
 
     @Override

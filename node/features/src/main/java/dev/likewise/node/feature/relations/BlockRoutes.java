@@ -7,6 +7,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -25,22 +26,29 @@ import java.util.stream.Stream;
 /**
  * The routes with which users keep others away: blocks, restrictions and the removal of followers. A gateway runs them
  * itself, because a block and the follow that it ends can be in different cells.
+ *
+ * <p>Blocks are always enabled, because they also hide names in the lists of likers.
  */
-record BlockRoutes(SharedServices shared) {
+public record BlockRoutes(SharedServices shared) implements Feature {
     private static final int USERS_PER_PAGE = 50;
     private static final String OTHER = "other";
 
     private record UsersPage(List<String> users, Optional<String> nextCursor) {}
 
-    /** Returns the routes that read and change the caller's list in a relation. */
-    List<RouteSpec> routes(String path, Relation relation) {
-        Route update = (request, responder) -> update(relation, request, responder);
-        return Stream.of(
-                        RouteSpec.get(path, (request, responder) -> list(relation, request, responder)),
-                        RouteSpec.change(HttpMethod.PUT, path + "/{other}", update),
-                        RouteSpec.change(HttpMethod.DELETE, path + "/{other}", update))
+    @Override
+    public List<RouteSpec> routes() {
+        return Stream.concat(routes("/v1/me/blocked", Relation.BLOCKS), routes("/v1/me/restricted", Relation.RESTRICTS))
                 .map(shared.services()::afterInitialSync)
                 .toList();
+    }
+
+    /** Returns the routes that read and change the caller's list in a relation. */
+    private Stream<RouteSpec> routes(String path, Relation relation) {
+        Route update = (request, responder) -> update(relation, request, responder);
+        return Stream.of(
+                RouteSpec.get(path, (request, responder) -> list(relation, request, responder)),
+                RouteSpec.change(HttpMethod.PUT, path + "/{other}", update),
+                RouteSpec.change(HttpMethod.DELETE, path + "/{other}", update));
     }
 
     private void list(Relation relation, Request request, Responder responder) {

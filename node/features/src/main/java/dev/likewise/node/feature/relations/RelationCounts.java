@@ -8,6 +8,7 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -126,6 +127,11 @@ final class RelationCounts implements PostExtra {
 
     private static JsonBytes openMember(JsonBytes json, int index, String name) {
         return (index == 0 ? json : json.raw(',')).string(name).plain(":{");
+    }
+
+    @Override
+    public FeatureName feature() {
+        return FeatureName.RELATIONS;
     }
 
     @Override

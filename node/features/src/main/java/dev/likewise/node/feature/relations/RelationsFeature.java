@@ -15,9 +15,8 @@ import dev.likewise.node.service.TapRoute;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/** The routing table for blocks and named relations. The latter take the path of a like, with the same guarantees. */
+/** The routing table for named relations, which take the path of a like, with the same guarantees. */
 public final class RelationsFeature implements Feature {
     static final String TARGET = "target";
 
@@ -43,7 +42,7 @@ public final class RelationsFeature implements Feature {
     public List<RouteSpec> routes() {
         RelationLists lists = new RelationLists(shared);
         BlockRoutes blocks = new BlockRoutes(shared);
-        List<RouteSpec> routes = List.of(
+        return List.of(
                 RouteSpec.get("/v1/relations", this::declarations).allowAnyone(),
                 write(HttpMethod.PUT),
                 write(HttpMethod.DELETE),
@@ -56,12 +55,6 @@ public final class RelationsFeature implements Feature {
                 shared.services()
                         .afterInitialSync(RouteSpec.change(
                                 HttpMethod.DELETE, "/v1/me/followers/{other}", blocks::removeFollower)));
-        return Stream.of(
-                        routes,
-                        blocks.routes("/v1/me/blocked", Relation.BLOCKS),
-                        blocks.routes("/v1/me/restricted", Relation.RESTRICTS))
-                .flatMap(List::stream)
-                .toList();
     }
 
     /** A route whose path names a relation. */

@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
@@ -58,6 +59,11 @@ public final class SampleExtra implements LikerSample {
     /** Returns an empty sample for each post. */
     static List<Optional<List<Liker>>> nobody(SampleQuery query) {
         return Collections.nCopies(query.getPostsCount(), Optional.of(List.of()));
+    }
+
+    @Override
+    public FeatureName feature() {
+        return FeatureName.SAMPLE;
     }
 
     @Override
@@ -121,6 +127,9 @@ public final class SampleExtra implements LikerSample {
 
     @Override
     public List<UserEntry> ofHiddenCount(RegisterReader reader, Request request, String post) {
+        if (!shared.services().isEnabled(feature())) {
+            return List.of();
+        }
         return forCaller(request.caller(), Optional.of(List.of()))
                 .samples(reader, List.of(post), new boolean[] {true}, request.chargedTo())
                 .get(0)

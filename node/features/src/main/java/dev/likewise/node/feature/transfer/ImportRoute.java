@@ -9,6 +9,7 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Query;
@@ -63,7 +64,10 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
                     shared.services().reads(),
                     view::shards,
                     shared.services().clock().millis());
-            importer.addOnly(shared.followers()::mayAdd);
+            importer.addOnly(key -> {
+                shared.services().requireEnabled(featureOf(key.subject().relation()));
+                return shared.followers().mayAdd(key);
+            });
             if (!dryRun) {
                 write(importer);
             }
@@ -71,6 +75,17 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
                     importer.outcomes().stream().map(ImportOutcome::label).toList();
             responder.respond(Response.json(Map.of("outcomes", labels)));
         });
+    }
+
+    /** Returns the feature without which a line would add data that nobody can see or moderate. */
+    private static FeatureName featureOf(Relation relation) {
+        if (relation.holdsComments() || relation.subject() == Relation.IdType.COMMENT_ID) {
+            return FeatureName.COMMENTS;
+        }
+        if (relation == Relation.VIEWERS) {
+            return FeatureName.VIEWERS;
+        }
+        return relation.isNamed() ? FeatureName.RELATIONS : FeatureName.LIKES;
     }
 
     /** Rejects lines that no route could read afterward, such as those with a misspelled relation. */

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.cells.link.InternalRoutes;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.config.ViewerSettings;
 import dev.likewise.node.feature.viewers.ViewBuffer.View;
 import dev.likewise.node.host.Feature;
@@ -84,6 +85,11 @@ public final class ViewersFeature implements Feature, PostExtra {
                         request,
                         post -> Optional.of(Base64.getEncoder()
                                 .encodeToString(stored.union(post).toBytes())))));
+    }
+
+    @Override
+    public FeatureName feature() {
+        return FeatureName.VIEWERS;
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.cells.link.InternalRoutes.ByPost;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.feature.comments.CommentRoute;
 import dev.likewise.node.feature.comments.CommentsFeature;
 import dev.likewise.node.feature.comments.WriteRoutes;
@@ -55,6 +56,11 @@ public final class GatewayComments implements Feature, PostExtra {
     @Override
     public List<RouteSpec> routes() {
         return CommentRoute.table(route -> (request, responder) -> relay(route, request, responder));
+    }
+
+    @Override
+    public FeatureName feature() {
+        return FeatureName.COMMENTS;
     }
 
     @Override

@@ -4,11 +4,9 @@ import dev.likewise.node.feature.trending.HotPosts.Trend;
 import dev.likewise.node.feature.trending.HotPosts.Trends;
 import dev.likewise.node.feature.trending.TrendingFeature;
 import dev.likewise.node.feature.trending.TrendingRoute;
-import dev.likewise.node.gateway.CellResponses;
 import dev.likewise.node.gateway.Cells;
 import dev.likewise.node.gateway.FetchedValues;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.service.SharedServices;
 import java.time.Duration;
@@ -42,12 +40,6 @@ public final class GatewayTrending implements Feature {
         // All reads share the trends, so none is charged for their memory.
         return List.of(TrendingRoute.spec(
                 shared, reader -> FetchedValues.of(reader.reads()).await(this, 0, any -> 0, this::trends)));
-    }
-
-    @Override
-    public List<RouteSpec> adminRoutes() {
-        return List.of(
-                RouteSpec.get(TrendingRoute.PATH, CellResponses.nodeOnly()).allow(Role.OPERATOR));
     }
 
     private synchronized CompletableFuture<Trends> trends() {

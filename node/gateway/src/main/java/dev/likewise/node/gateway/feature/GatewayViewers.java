@@ -7,6 +7,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes.ByPost;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.feature.viewers.ViewersFeature;
 import dev.likewise.node.gateway.CellResponses;
 import dev.likewise.node.gateway.Cells;
@@ -58,6 +59,11 @@ public final class GatewayViewers implements Feature, Route, PostExtra {
     @Override
     public List<RouteSpec> routes() {
         return List.of(ViewersFeature.views(this));
+    }
+
+    @Override
+    public FeatureName feature() {
+        return FeatureName.VIEWERS;
     }
 
     @Override

@@ -64,6 +64,7 @@ public final class Problems {
             case INSUFFICIENT_SCOPE -> type(code, 403, "The token lacks the required scope");
             case FOREIGN_REQUEST -> type(code, 403, "The origin or host is not allowed");
             case WORK_REQUIRED -> type(code, 403, "A new visitor must solve a challenge");
+            case FEATURE_DISABLED -> type(code, 403, "The feature is disabled");
             case NOT_ALLOWED -> type(code, 403, "The user may not perform this action on the comment");
             case COMMENTS_CLOSED -> type(code, 403, "The user may not comment on this post");
             case BANNED -> type(code, 403, "The user is banned from comments");

@@ -75,12 +75,17 @@ final class CountRoutes {
 
     private List<PostExtra> requestedExtras(Request request, Optional<List<String>> follows) {
         Set<String> with = request.query().words(WITH, extraNames);
-        return with.isEmpty()
-                ? List.of()
-                : allExtras.stream()
-                        .filter(extra -> with.contains(extra.name()))
-                        .map(extra -> extra.forRequest(request, follows))
-                        .toList();
+        if (with.isEmpty()) {
+            return List.of();
+        }
+        List<PostExtra> requested = new ArrayList<>();
+        for (PostExtra extra : allExtras) {
+            if (with.contains(extra.name())) {
+                services.requireEnabled(extra.feature());
+                requested.add(extra.forRequest(request, follows));
+            }
+        }
+        return requested;
     }
 
     /** {@code GET /v1/posts/{post}/likes}: the count of one post. */
@@ -264,7 +269,10 @@ final class CountRoutes {
     void warm(List<String> posts) {
         RegisterReader reader = shared.reader();
         Freshness freshness = services.view().freshness();
-        reader.runBlocking(from -> readPage(from, freshness, posts, null, Session.EMPTY, allExtras, Client.TRUSTED));
+        List<PostExtra> enabled = allExtras.stream()
+                .filter(extra -> services.isEnabled(extra.feature()))
+                .toList();
+        reader.runBlocking(from -> readPage(from, freshness, posts, null, Session.EMPTY, enabled, Client.TRUSTED));
         posts.forEach(reader::author);
     }
 

@@ -7,6 +7,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.service.PostExtra;
@@ -32,6 +33,11 @@ final class ReactionsExtra implements PostExtra {
     /** {@code GET /v1/reactions}: the names of the configured reactions. */
     void reactionNames(Request request, Responder responder) {
         responder.respond(Responses.ok(Responses.RARELY_CHANGING, new ReactionNames(reactions.names())));
+    }
+
+    @Override
+    public FeatureName feature() {
+        return FeatureName.LIKES;
     }
 
     @Override

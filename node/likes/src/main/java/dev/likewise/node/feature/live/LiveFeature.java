@@ -91,11 +91,11 @@ public final class LiveFeature implements Feature {
     }
 
     private void stream(Request request, Responder responder, List<String> posts) {
-        stream(
-                request,
-                responder,
-                posts.stream().map(Subject::post).toList(),
-                request.query().words("with", LiveCount.EXTRAS));
+        stream(request, responder, posts.stream().map(Subject::post).toList(), extras(request));
+    }
+
+    private Set<String> extras(Request request) {
+        return hub.requireEnabled(request.query().words("with", LiveCount.EXTRAS));
     }
 
     private void stream(Request request, Responder responder, List<Subject> subjects, Set<String> with) {
@@ -120,8 +120,7 @@ public final class LiveFeature implements Feature {
         @Override
         public void handle(Request request, Responder responder) {
             boolean anonymous = WebSocket.offered(request).contains(ANONYMOUS);
-            LiveSocket socket =
-                    new LiveSocket(hub, request, anonymous, request.query().words("with", LiveCount.EXTRAS));
+            LiveSocket socket = new LiveSocket(hub, request, anonymous, extras(request));
             responder.respond(WebSocket.accept(request, protocol(request), socket, SocketMessages.BYTES_MAX));
         }
 

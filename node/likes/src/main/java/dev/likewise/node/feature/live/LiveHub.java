@@ -9,6 +9,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.ClientGroup;
 import dev.likewise.node.service.SharedServices;
@@ -165,6 +166,18 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             dirty.add(topic);
         }
         return first;
+    }
+
+    /**
+     * Returns the extras that a client has chosen from {@link LiveCount#EXTRAS}.
+     *
+     * @throws ServiceException 403 if one belongs to a disabled feature
+     */
+    Set<String> requireEnabled(Set<String> with) {
+        if (with.contains(LiveCount.COMMENTS)) {
+            shared.services().requireEnabled(FeatureName.COMMENTS);
+        }
+        return with;
     }
 
     SharedServices shared() {

@@ -269,7 +269,7 @@ final class LiveSocket implements WebSocket.Handler, LiveClient.Protocol, Reques
             throw ServiceException.field(
                     "with", "with: unknown value (expected: " + String.join(", ", LiveCount.EXTRAS) + ")");
         }
-        return Set.copyOf(with);
+        return hub.requireEnabled(Set.copyOf(with));
     }
 
     private void authenticate(String token) {

@@ -18,6 +18,7 @@ public record GatewayAdminFeature(Supplier<GatewayStatus> status) implements Fea
     public List<RouteSpec> adminRoutes() {
         return List.of(
                 RouteSpec.show("/v1/admin/status", status).allow(Role.OPERATOR, Role.FEED, Role.BACKUP),
+                RouteSpec.get("/v1/trending", CellResponses.nodeOnly()).allow(Role.OPERATOR),
                 RouteSpec.get("/v1/admin/{what}", CellResponses.nodeOnly()).allow(Role.OPERATOR, Role.FEED),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", CellResponses.nodeOnly())
                         .allow(Role.ADMIN),

@@ -52,6 +52,11 @@ public final class Operation {
         return node().path("x-also-on-admin-port").asBoolean();
     }
 
+    /** Returns the name that the setting {@code features} must list, unless the operation is always available. */
+    public Optional<String> feature() {
+        return Optional.ofNullable(node().path("x-feature").textValue());
+    }
+
     /** Returns whether the operation accepts a request without a token even under {@code private-reads}. */
     public boolean isExemptFromPrivateReads() {
         return node().path("x-exempt-from-private-reads").asBoolean();

@@ -176,7 +176,7 @@ public final class Site implements AutoCloseable {
         }
 
         /** Returns the id. */
-        String comment(String post, String text) {
+        public String comment(String post, String text) {
             return tryComment(post, text).is(201).get("id").asText();
         }
 

@@ -1,0 +1,52 @@
+package dev.likewise.node.config;
+
+import static dev.likewise.node.config.Agreement.VALUE;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The features that a node or gateway serves (ADR 0073). A node stores and replicates the data of all features.
+ *
+ * @param enabled sorted and distinct, so that equal sets agree; always includes likes
+ */
+public record FeatureSettings(
+        @Setting(
+                name = "features",
+                agree = VALUE,
+                value = "likes",
+                help = "The features to serve. Likes, with reactions and live counts, are always enabled. A disabled"
+                        + " feature rejects its requests and does no background work, but its stored data is still"
+                        + " replicated, exported and erased.")
+        List<FeatureName> enabled) {
+
+    /** Enables everything. */
+    public static final FeatureSettings ALL = new FeatureSettings(List.of(FeatureName.values()));
+
+    public FeatureSettings {
+        enabled = union(enabled, FeatureName.LIKES);
+    }
+
+    private static List<FeatureName> union(Collection<FeatureName> names, FeatureName added) {
+        return Stream.concat(names.stream(), Stream.of(added))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    public boolean has(FeatureName feature) {
+        return enabled.contains(feature);
+    }
+
+    /** Returns these features and one more. */
+    public FeatureSettings with(FeatureName feature) {
+        return new FeatureSettings(union(enabled, feature));
+    }
+
+    /** Returns the value of the setting, such as {@code likes,comments}. */
+    public String text() {
+        return enabled.stream().map(FeatureName::label).collect(Collectors.joining(","));
+    }
+}

@@ -15,7 +15,7 @@ public final class EntityTag {
 
     /** The weak tag for a hash. */
     public static String of(long hash) {
-        return new JsonBytes(24).plain("W/\"").hex(hash).raw('"').toString();
+        return "W/\"" + HexFormat.of().toHexDigits(hash) + '"';
     }
 
     /** Returns the strong tag of these bytes, which is equal only for identical content. */

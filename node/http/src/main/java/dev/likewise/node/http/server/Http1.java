@@ -22,6 +22,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -41,7 +42,7 @@ final class Http1 extends HttpRequestDecoder {
     /** A larger body is passed on as it is, because copying it behind the head would gain little. */
     private static final int COPIED_BODY_BYTES_MAX = 16 << 10;
 
-    private static final byte[] LINE_END = JsonBytes.ascii("\r\n");
+    private static final byte[] LINE_END = {'\r', '\n'};
 
     private final Connection connection;
     private ChannelHandlerContext context;
@@ -297,7 +298,7 @@ final class Http1 extends HttpRequestDecoder {
 
         /** An empty chunk ends the body (RFC 9112, section 7.1). */
         private ByteBuf chunk(ChannelHandlerContext ctx, ByteBuf content) {
-            byte[] size = JsonBytes.ascii(Integer.toHexString(content.readableBytes()));
+            byte[] size = Integer.toHexString(content.readableBytes()).getBytes(StandardCharsets.US_ASCII);
             ByteBuf chunk = ctx.alloc().ioBuffer(size.length + content.readableBytes() + 2 * LINE_END.length);
             chunk.writeBytes(size).writeBytes(LINE_END).writeBytes(content).writeBytes(LINE_END);
             content.release();

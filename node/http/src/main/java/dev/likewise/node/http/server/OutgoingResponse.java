@@ -95,7 +95,7 @@ record OutgoingResponse(
      */
     ByteBuf toHttp1(ByteBufAllocator allocator, boolean withContent) {
         byte[] statusLine = STATUS_LINES.computeIfAbsent(
-                response.status(), status -> JsonBytes.ascii("HTTP/1.1 " + status + "\r\n"));
+                response.status(), status -> ("HTTP/1.1 " + status + "\r\n").getBytes(StandardCharsets.US_ASCII));
         int contentBytes = withContent ? contentBytes() : 0;
         ByteBuf out = allocator.ioBuffer(statusLine.length
                 + common.http1Bytes()

@@ -1,7 +1,8 @@
 package dev.likewise.node.feature.live;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
@@ -12,7 +13,7 @@ import java.util.Set;
 
 /** Streams counts to one client as server-sent events (WHATWG HTML, section 9.2). Confined to the event loop. */
 final class EventStream implements StreamedBody, LiveClient.Protocol {
-    private static final byte[] COMMENT = JsonBytes.ascii(":\n\n");
+    private static final byte[] COMMENT = ":\n\n".getBytes(UTF_8);
     private static final byte[] NOTHING = {};
 
     private final LiveHub hub;
@@ -39,7 +40,7 @@ final class EventStream implements StreamedBody, LiveClient.Protocol {
         out = stream;
         hub.counters().streams().increment();
         client = LiveClient.open(hub, request, out, this);
-        out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
+        out.write(("retry: " + Sink.retryMillis() + "\n\n").getBytes(UTF_8));
         if (client.reserve(subjects.size()).isPresent()) {
             // The budget was exhausted after the route checked it. The client reconnects and then receives the error.
             out.end();

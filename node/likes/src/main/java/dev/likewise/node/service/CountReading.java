@@ -50,16 +50,23 @@ public record CountReading(long count, Boolean hidden) {
         }
     }
 
+    /** Returns the members that {@link #append} writes, for a response that is a record. */
+    public Record members() {
+        record Unavailable(List<String> unavailable) {}
+        record Hidden(boolean hidden) {}
+        record Shown(long count, String display, boolean approx) {}
+        if (!isAvailable(count, hidden)) {
+            return new Unavailable(List.of("count"));
+        }
+        return hidden ? new Hidden(true) : new Shown(count, Responses.display(count), Responses.isApproximate(count));
+    }
+
     /**
-     * Appends the count or {@code "hidden":true}, and {@code "unavailable":[…]} if anything is.
+     * Appends the count or {@code "hidden":true}, and {@code "unavailable":[…]} if anything is. It takes the components
+     * of a reading, because a page keeps them in arrays.
      *
      * @param others what else the same JSON object lacks
      */
-    public JsonBytes appendTo(JsonBytes json, List<String> others) {
-        return append(json, count, hidden, others);
-    }
-
-    /** Like {@link #appendTo}, for a page, which keeps its readings in arrays. */
     public static JsonBytes append(JsonBytes json, long count, Boolean hidden, List<String> others) {
         if (!isAvailable(count, hidden)) {
             return Responses.unavailable(

@@ -1,6 +1,5 @@
 package dev.likewise.node.service;
 
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.NodeView.Freshness;
@@ -92,18 +91,18 @@ public final class Responses {
     public static Response counts(RegisterReader reader, JsonBytes json, String user, Session session) {
         return user == null
                 ? Response.of(HttpResponseStatus.OK, reader.reads().isPartial() ? PARTIAL : PUBLIC, json)
-                : forUser(json, user, session);
+                : Response.of(HttpResponseStatus.OK, PRIVATE, json).with(SESSION, SessionToken.encode(user, session));
     }
 
-    /** Returns the response to a user's read, which carries the user's session token. */
-    public static Response forUser(JsonBytes json, String user, Session session) {
-        return Response.of(HttpResponseStatus.OK, PRIVATE, json).with(SESSION, SessionToken.encode(user, session));
+    /** Like {@link #ok}, for a user's read, whose response carries the user's session token. */
+    public static Response forUser(Record body, String user, Session session) {
+        return ok(PRIVATE, body).with(SESSION, SessionToken.encode(user, session));
     }
 
     /** Appends the members of the response to a tap, without braces. They are the same for HTTP and WebSocket. */
     public static JsonBytes tap(JsonBytes json, TapResponse response, Reactions reactions) {
         TapOutcome outcome = response.outcome();
-        subjectAndUser(json, response.key());
+        subject(json, response.key().subject()).raw(USER).string(response.key().element());
         json.raw(response.key().subject().relation().isNamed() ? ACTIVE : LIKED)
                 .bool(outcome.liked())
                 .raw(CHANGED)
@@ -143,11 +142,6 @@ public final class Responses {
             json.raw(subject.isLikesOfPost() ? POST : COMMENT);
         }
         return json.string(subject.id());
-    }
-
-    /** Appends the {@link #subject} and {@code ,"user":…}. */
-    public static JsonBytes subjectAndUser(JsonBytes json, RegisterKey key) {
-        return subject(json, key.subject()).raw(USER).string(key.element());
     }
 
     /** Appends {@code "count":…,"display":…,"approx":…}. */
@@ -190,7 +184,7 @@ public final class Responses {
     }
 
     /** Appends {@code ,"version":…} in the format of {@link Stamp#toString}, or null for {@link Stamp#NEVER}. */
-    public static JsonBytes version(JsonBytes json, Stamp stamp) {
+    private static JsonBytes version(JsonBytes json, Stamp stamp) {
         json.raw(VERSION);
         if (stamp.equals(Stamp.NEVER)) {
             return json.raw(NO_VERSION);

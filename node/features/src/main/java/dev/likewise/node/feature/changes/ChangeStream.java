@@ -1,18 +1,20 @@
 package dev.likewise.node.feature.changes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Problems;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
 import dev.likewise.node.json.Json;
-import java.util.Arrays;
+import dev.likewise.node.telemetry.RequestContext;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,9 +40,8 @@ final class ChangeStream implements StreamedBody {
     /** About three seconds of retries, after which the client should use another node. */
     private static final int FAILED_READS_MAX = 30;
 
-    private static final byte[] CHANGE = JsonBytes.ascii("event: change\ndata: ");
-    private static final byte[] END = JsonBytes.ascii("\n\n");
-    private static final int USUAL_BYTES = 256;
+    private static final byte[] CHANGE = "event: change\ndata: ".getBytes(UTF_8);
+    private static final byte[] END = "\n\n".getBytes(UTF_8);
 
     private final ChangeStreams streams;
     private final Services services;
@@ -87,7 +88,7 @@ final class ChangeStream implements StreamedBody {
     @Override
     public void started(StreamedBody.Output stream) {
         out = stream;
-        out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
+        out.write(("retry: " + Sink.retryMillis() + "\n\n").getBytes(UTF_8));
         Optional<Rejection> rejection = lease.grow(1);
         if (rejection.isPresent()) {
             end(ServiceException.of(rejection.get()));
@@ -167,32 +168,34 @@ final class ChangeStream implements StreamedBody {
     /** Sends each line of the page as an event, and then the checkpoint. */
     private void send() {
         byte[] lines = page.lines();
-        JsonBytes events =
-                new JsonBytes(lines.length + lines.length / 4 + page.cursor().length() + USUAL_BYTES);
+        byte[] checkpoint = checkpoint();
+        ByteArrayOutputStream events = new ByteArrayOutputStream(lines.length + lines.length / 4 + checkpoint.length);
         int start = 0;
         for (int at = 0; at < lines.length; at++) {
             if (lines[at] == '\n') {
-                events.raw(CHANGE).raw(Arrays.copyOfRange(lines, start, at)).raw(END);
+                events.writeBytes(CHANGE);
+                events.write(lines, start, at - start);
+                events.writeBytes(END);
                 start = at + 1;
             }
         }
-        out.write(checkpoint(events).toBytes());
+        events.writeBytes(checkpoint);
+        out.write(events.toByteArray());
         out.flush();
     }
 
     private record Checkpoint(boolean more, boolean behindCursor, List<String> missingCells) {}
 
-    private JsonBytes checkpoint(JsonBytes events) {
+    private byte[] checkpoint() {
         Checkpoint checkpoint = new Checkpoint(page.more(), page.isBehind(), page.missingCells());
-        events.plain("id: ").plain(page.cursor()).plain("\nevent: checkpoint\ndata: ");
-        return events.raw(Json.bytes(checkpoint)).raw(END);
+        return ("id: " + page.cursor() + "\nevent: checkpoint\ndata: " + Json.text(checkpoint) + "\n\n")
+                .getBytes(UTF_8);
     }
 
     /** Sends the current checkpoint as a heartbeat. The cursor may advance for a long time without a change. */
     void sendHeartbeat() {
         if (out.isWritable()) {
-            out.write(checkpoint(new JsonBytes(page.cursor().length() + USUAL_BYTES))
-                    .toBytes());
+            out.write(checkpoint());
             out.flush();
         }
     }
@@ -200,9 +203,8 @@ final class ChangeStream implements StreamedBody {
     /** Ends the stream with the error that a request for the next page would have received. */
     private void end(ServiceException problem) {
         if (!ended) {
-            out.write(Problems.json(new JsonBytes(USUAL_BYTES).plain("event: problem\ndata: "), problem)
-                    .raw(END)
-                    .toBytes());
+            String document = Json.text(Problems.document(problem, RequestContext.NONE));
+            out.write(("event: problem\ndata: " + document + "\n\n").getBytes(UTF_8));
             out.end();
         }
     }

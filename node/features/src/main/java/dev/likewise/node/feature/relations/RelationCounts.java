@@ -47,7 +47,9 @@ final class RelationCounts implements PostExtra {
         }
 
         JsonBytes appendTo(JsonBytes json, RegisterReader reader, boolean mayBeHidden) {
-            reading(reader, mayBeHidden).appendTo(json, user != null && own.isEmpty() ? List.of("active") : List.of());
+            CountReading reading = reading(reader, mayBeHidden);
+            List<String> unavailable = user != null && own.isEmpty() ? List.of("active") : List.of();
+            CountReading.append(json, reading.count(), reading.hidden(), unavailable);
             own.ifPresent(entry -> Responses.active(json, entry));
             return json;
         }

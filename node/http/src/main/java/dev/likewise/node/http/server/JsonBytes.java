@@ -4,8 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes the most frequent JSON responses directly as bytes, because for such short output a generator's buffers cost
- * more than the content. The caller writes the punctuation with {@link #raw}.
+ * Writes tap responses, counts and live frames directly as bytes, because for such short and frequent output a
+ * generator's buffers cost more than the content. The caller writes the punctuation with {@link #raw}. Every other
+ * response is a record, which {@link dev.likewise.node.json.Json} writes.
  *
  * <p>Not thread-safe.
  */
@@ -157,7 +158,7 @@ public final class JsonBytes {
     }
 
     /** The number of bytes written so far. */
-    public int length() {
+    int length() {
         return length;
     }
 

@@ -1,5 +1,10 @@
 package dev.likewise.node.http.server;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
@@ -21,13 +26,26 @@ import java.util.stream.Stream;
 public final class Problems {
     private static final HeaderBlock HEADERS =
             HeaderBlock.of("Content-Type", "application/problem+json", "Cache-Control", "no-store");
-    private static final int TYPICAL_BYTES = 256;
 
     private static final Map<ErrorCode, Type> TYPES =
             Stream.of(ErrorCode.values()).collect(Collectors.toUnmodifiableMap(Function.identity(), Problems::map));
 
     /** What all problems of one kind share. */
     public record Type(String uri, int status, String title) {}
+
+    /** The members of a problem document other than {@code type}, which a WebSocket message uses for its own type. */
+    public record Description(
+            String title,
+            int status,
+            String detail,
+            @JsonInclude(NON_EMPTY) String field,
+            @JsonAnyGetter Map<String, Object> details) {}
+
+    /** A problem document. */
+    public record Document(
+            String type,
+            @JsonUnwrapped Description description,
+            @JsonInclude(NON_EMPTY) String requestId) {}
 
     /** The errors that only HTTP has. */
     enum ProtocolError {
@@ -123,12 +141,9 @@ public final class Problems {
     }
 
     public static Response response(ServiceException problem, RequestContext request) {
-        JsonBytes json = members(new JsonBytes(TYPICAL_BYTES), problem);
-        if (!request.id().isEmpty()) {
-            json.plain(",\"request_id\":").string(request.id());
-        }
         HttpResponseStatus status = HttpResponseStatus.valueOf(typeOf(problem).status());
-        Response response = Response.of(status, HEADERS, json.raw('}')).shed(problem.shed());
+        Response response = Response.of(status, HEADERS, Json.bytes(document(problem, request)))
+                .shed(problem.shed());
         if (problem.retrySeconds() > 0) {
             response.with("Retry-After", Integer.toString(problem.retrySeconds()));
         }
@@ -136,26 +151,13 @@ public final class Problems {
         return response;
     }
 
-    /** Appends the problem as a JSON object. */
-    public static JsonBytes json(JsonBytes json, ServiceException problem) {
-        return members(json, problem).raw('}');
+    public static Document document(ServiceException problem, RequestContext request) {
+        return new Document(typeOf(problem).uri(), describe(problem), request.id());
     }
 
-    private static JsonBytes members(JsonBytes json, ServiceException problem) {
-        return describe(json.plain("{\"type\":").string(typeOf(problem).uri()), problem);
-    }
-
-    /** Appends all members except {@code type} to an open object that already has a member. */
-    public static JsonBytes describe(JsonBytes json, ServiceException problem) {
-        json.plain(",\"title\":").string(typeOf(problem).title());
-        json.plain(",\"status\":").number(typeOf(problem).status());
-        json.plain(",\"detail\":").string(problem.getMessage());
-        if (!problem.field().isEmpty()) {
-            json.plain(",\"field\":").string(problem.field());
-        }
-        problem.details()
-                .forEach((name, value) -> json.raw(',').string(name).raw(':').raw(Json.bytes(value)));
-        return json;
+    public static Description describe(ServiceException problem) {
+        Type type = typeOf(problem);
+        return new Description(type.title(), type.status(), problem.getMessage(), problem.field(), problem.details());
     }
 
     /** Encodes an error for the sibling or gateway that forwarded the request. */

@@ -139,9 +139,10 @@ public final class Query {
         }
     }
 
-    /** Shortens a name that a client has sent, for an error message. */
+    /** Shortens a name that a client has sent, for an error message, and replaces its unpaired surrogates. */
     static String shown(String name) {
-        return name.length() <= SHOWN_CHARS_MAX ? name : name.substring(0, SHOWN_CHARS_MAX) + "…";
+        String shown = name.length() <= SHOWN_CHARS_MAX ? name : name.substring(0, SHOWN_CHARS_MAX) + "…";
+        return shown.replaceAll("\\p{Cs}", "\ufffd");
     }
 
     /** All values of a parameter, decoded. */

@@ -1,6 +1,10 @@
 package dev.likewise.node.feature.likes;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -29,7 +33,9 @@ import dev.likewise.node.service.Visibility;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -46,7 +52,6 @@ import java.util.function.Supplier;
 final class CountRoutes {
     private static final byte[] POST = JsonBytes.ascii("{\"post\":");
     private static final byte[] POSTS = JsonBytes.ascii("{\"posts\":{");
-    private static final byte[] LIKED = JsonBytes.ascii("{\"liked\":{");
 
     private static final int TYPICAL_BYTES = 256;
     private static final int TYPICAL_BYTES_PER_POST = 80;
@@ -65,6 +70,15 @@ final class CountRoutes {
     private record FreshnessJson(Freshness freshness, String members) {}
 
     private record LookupBody(@JsonProperty(required = true) List<String> posts, Optional<List<String>> follows) {}
+
+    private record Liked(Map<String, Boolean> liked) {}
+
+    private record MyLike(
+            String post,
+            String user,
+            boolean liked,
+            @JsonUnwrapped Record count,
+            @JsonInclude(NON_ABSENT) Optional<String> version) {}
 
     CountRoutes(SharedServices shared, List<PostExtra> extras) {
         this.shared = shared;
@@ -275,11 +289,11 @@ final class CountRoutes {
         Session session = SessionToken.of(request, user);
         shared.reader().respondCold(responder, reader -> {
             List<SessionOverlay> ownLikes = reader.likes(posts, user, session);
-            JsonBytes json = new JsonBytes(TYPICAL_BYTES).raw(LIKED);
+            Map<String, Boolean> liked = new LinkedHashMap<>();
             for (int i = 0; i < posts.size(); i++) {
-                appendMemberName(json, posts, i).bool(ownLikes.get(i).liked());
+                liked.put(posts.get(i), ownLikes.get(i).liked());
             }
-            return Responses.forUser(json.raw('}').raw('}'), user, session);
+            return Responses.forUser(new Liked(liked), user, session);
         });
     }
 
@@ -301,13 +315,11 @@ final class CountRoutes {
         }
         CountReading count =
                 CountReading.of(CountReading.count(reader, key.subject(), like), reader, key.subject(), user);
-        JsonBytes json = Responses.subjectAndUser(new JsonBytes(TYPICAL_BYTES).raw('{'), key);
-        count.appendTo(Responses.liked(json, true).raw(','), List.of());
         // A like that exists only in the session has no version on this node yet.
-        if (!like.bySession()) {
-            Responses.version(json, register.stamp());
-        }
-        return Responses.forUser(json.raw('}'), user, session);
+        Optional<String> version = like.bySession()
+                ? Optional.empty()
+                : Optional.of(register.stamp().toString());
+        return Responses.forUser(new MyLike(post, user, true, count.members(), version), user, session);
     }
 
     private static JsonBytes appendMemberName(JsonBytes json, List<String> names, int index) {

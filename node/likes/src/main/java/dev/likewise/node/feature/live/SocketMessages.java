@@ -1,8 +1,10 @@
 package dev.likewise.node.feature.live;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.api.ServiceException;
@@ -28,9 +30,6 @@ final class SocketMessages {
     private static final byte[] ACK = JsonBytes.ascii("{\"type\":\"ack\",\"id\":");
     private static final byte[] REPLAYED = JsonBytes.ascii(",\"replayed\":true");
     private static final byte[] SESSION = JsonBytes.ascii(",\"session\":");
-    private static final byte[] ERROR = JsonBytes.ascii("{\"type\":\"error\",\"problem\":");
-    private static final byte[] RETRY_AFTER = JsonBytes.ascii(",\"retry_after\":");
-    private static final byte[] ID = JsonBytes.ascii(",\"id\":");
     private static final int TYPICAL_BYTES = 256;
     private static final int SESSION_BYTES = 512;
 
@@ -43,6 +42,13 @@ final class SocketMessages {
             long beatMillis,
             int postsMax,
             int messageBytesMax) {}
+
+    private record Rejected(
+            String type,
+            String problem,
+            @JsonUnwrapped Problems.Description description,
+            @JsonInclude(NON_DEFAULT) int retryAfter,
+            @JsonInclude(NON_ABSENT) Optional<String> id) {}
 
     private record Bye(String type, int retryMillis) {}
 
@@ -88,28 +94,19 @@ final class SocketMessages {
             json.raw(REPLAYED);
         }
         // A session token is base64url, which needs no escaping.
-        return json.raw(SESSION)
-                .raw('"')
-                .raw(JsonBytes.ascii(session))
-                .raw('"')
-                .raw('}')
-                .toBytes();
+        return json.raw(SESSION).raw('"').plain(session).raw('"').raw('}').toBytes();
     }
 
     /**
      * @param id the id of the rejected message, or {@code null} if it has none
      */
     static byte[] error(ServiceException problem, String id) {
-        JsonBytes json = new JsonBytes(TYPICAL_BYTES);
-        json.raw(ERROR).string(Problems.typeOf(problem).uri());
-        Problems.describe(json, problem);
-        if (problem.retrySeconds() > 0) {
-            json.raw(RETRY_AFTER).number(problem.retrySeconds());
-        }
-        if (id != null) {
-            json.raw(ID).string(id);
-        }
-        return json.raw('}').toBytes();
+        return Json.bytes(new Rejected(
+                "error",
+                Problems.typeOf(problem).uri(),
+                Problems.describe(problem),
+                problem.retrySeconds(),
+                Optional.ofNullable(id)));
     }
 
     static byte[] bye(int retryMillis) {

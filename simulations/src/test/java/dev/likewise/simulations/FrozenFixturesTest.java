@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Guards the directory {@code compatibility}. */
+/** Guards the directory {@code simulations/compatibility}. */
 class FrozenFixturesTest {
     /** Never change a digest. If a test of these fixtures fails, the code has broken a promise to users. */
     private static final Map<String, String> DIGESTS =
@@ -35,12 +35,12 @@ class FrozenFixturesTest {
             }
             found.put(release.getFileName().toString(), HexFormat.of().formatHex(digest.digest()));
         }
-        assertThat(found).as("see compatibility/README.md").isEqualTo(DIGESTS);
+        assertThat(found).as("see simulations/compatibility/README.md").isEqualTo(DIGESTS);
     }
 
     @Test
     void patchOfTheNextProtocolApplies() throws IOException {
-        String patch = Files.readString(Repository.ROOT.resolve("compatibility/next-protocol.patch"));
+        String patch = Files.readString(Repository.ROOT.resolve("simulations/compatibility/next-protocol.patch"));
         List<String> diffs =
                 Stream.of(patch.split("(?m)^diff --git a/")).skip(1).toList();
         assertThat(diffs).isNotEmpty();
@@ -52,7 +52,9 @@ class FrozenFixturesTest {
             }
             String source = Files.readString(file);
             assertThat(Stream.of(diff.split("(?m)^@@.*\n")).skip(1).map(FrozenFixturesTest::before))
-                    .as("the hunks for %s; update compatibility/next-protocol.patch as its first lines explain", file)
+                    .as(
+                            "the hunks for %s; update simulations/compatibility/next-protocol.patch as its first lines explain",
+                            file)
                     .isNotEmpty()
                     .allMatch(source::contains);
         }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** This build runs on what each release has stored and given to clients. See {@code compatibility/README.md}. */
+/** This build runs on what each release has stored and given to clients. See {@code simulations/compatibility/README.md}. */
 @Slow
 class FrozenDataTest {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** This build reads the messages of each release as that release did. See {@code compatibility/README.md}. */
+/** This build reads the messages of each release as that release did. See {@code simulations/compatibility/README.md}. */
 class FrozenWireTest {
     private static final ReplicaId SENDER = ReplicaId.of("eu", "eu-1", "k3");
 

@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** The frozen fixtures of the releases. See {@code compatibility/README.md}. */
+/** The frozen fixtures of the releases. See {@code simulations/compatibility/README.md}. */
 public final class Releases {
     private Releases() {}
 
-    /** Returns the directory of each release. Tests run with their module's folder as the working directory. */
+    /** Returns the directory of each release. */
     public static List<Path> all() {
-        try (Stream<Path> files = Files.list(Repository.ROOT.resolve("compatibility"))) {
+        try (Stream<Path> files = Files.list(Repository.ROOT.resolve("simulations/compatibility"))) {
             return files.filter(Files::isDirectory).sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Repairs the counter entries in the range of one {@link AntiEntropy} session (ADR 0057).
+ * Repairs the counter entries in the range of one {@link AntiEntropySession} (ADR 0057).
  *
  * <p>The scan measures how far each local or derived entry is from the sum of its credits. That <em>drift</em> stays
  * valid while writes continue, because the counting rule changes both by the same amount. It does not tell whether the

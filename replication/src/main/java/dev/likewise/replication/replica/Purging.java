@@ -43,7 +43,7 @@ final class Purging {
     private final ShardReader store;
     private final Peers peers;
     private final Counting counting;
-    private final Digests digests;
+    private final AntiEntropyScheduler antiEntropy;
 
     private final CounterEntryPurging counterEntries;
 
@@ -78,14 +78,14 @@ final class Purging {
             Peers peers,
             Counting counting,
             CounterEntryPurging entries,
-            Digests digests) {
+            AntiEntropyScheduler antiEntropy) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.store = store;
         this.peers = peers;
         this.counting = counting;
-        this.digests = digests;
+        this.antiEntropy = antiEntropy;
         this.counterEntries = entries;
     }
 
@@ -154,7 +154,7 @@ final class Purging {
      */
     private Optional<List<VersionVector>> consistentCut(StepState step) {
         List<VersionVector> reports = new ArrayList<>();
-        reports.add(digests.sessionStart().orElse(step.applied));
+        reports.add(antiEntropy.sessionStart().orElse(step.applied));
         for (ReplicaId member : step.members.active()) {
             Optional<PeerView> view = peers.reported(member);
             if (member.equals(self) || (view.isEmpty() && !rules.needsReport())) {
@@ -182,7 +182,7 @@ final class Purging {
             long cutSeq =
                     cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
             List<Tombstone> found = store.tombstones(origin, at, step.applied.seq(origin), rows);
-            examine(step, origin, found, Math.min(cutSeq, digests.pass().comparedSeq(step, origin)));
+            examine(step, origin, found, Math.min(cutSeq, antiEntropy.pass().comparedSeq(step, origin)));
             queued += firstSweep ? found.size() : 0;
             if (found.size() < rows || (waiting && !firstSweep)) {
                 origins.removeFirst();

@@ -67,7 +67,7 @@ public final class Replica implements Stepper {
     private final SnapshotSink sink;
     private final SnapshotDonors donors;
     private final DigestPass pass;
-    private final Digests digests;
+    private final AntiEntropyScheduler antiEntropy;
 
     private ShardState state;
     private MemberTable members;
@@ -138,8 +138,8 @@ public final class Replica implements Stepper {
         source = new SnapshotSource(settings.snapshots(), store);
         sink = new SnapshotSink(self, settings.snapshots(), clock, rules, counting, forks, store);
         pass = new DigestPass(self, shard, settings, rules, peers, state.pass());
-        digests = new Digests(self, pass, settings, rules, store, peers, counting, forks);
-        purging = new Purging(self, settings.purge(), rules, store, peers, counting, entryPurging, digests);
+        antiEntropy = new AntiEntropyScheduler(self, pass, settings, rules, store, peers, counting, forks);
+        purging = new Purging(self, settings.purge(), rules, store, peers, counting, entryPurging, antiEntropy);
     }
 
     /**
@@ -179,7 +179,7 @@ public final class Replica implements Stepper {
     @Override
     public void close() {
         source.closeAll();
-        digests.close();
+        antiEntropy.close();
     }
 
     /**
@@ -205,7 +205,7 @@ public final class Replica implements Stepper {
         inputs.forEach(input -> input.accept(router));
         // During a snapshot merge, counter entries are ahead of the deltas.
         if (!isPending()) {
-            step.regressed.forEach(digests::suspect);
+            step.regressed.forEach(antiEntropy::suspect);
         }
         if (step.ticked) {
             tick(step);
@@ -216,9 +216,9 @@ public final class Replica implements Stepper {
         step.unfinished |= isScanDue(step) || purging.hasWork() || source.hasWork() || sink.hasWork(step);
         log.seal(step);
         step.advance(self, log.end());
-        digests.stepped(step);
-        onlyUpkeep = !step.unfinished && digests.isUpkeep();
-        step.unfinished |= digests.hasWork(step);
+        antiEntropy.stepped(step);
+        onlyUpkeep = !step.unfinished && antiEntropy.isUpkeep();
+        step.unfinished |= antiEntropy.hasWork(step);
         List<StoredDelta> own = step.deltasOf(self);
         own.forEach(added -> rollbacks.sealed(added.position()));
         peers.flush(step, own, log.end());
@@ -265,7 +265,7 @@ public final class Replica implements Stepper {
         source.tick(step);
         sink.tick(step);
         requestFirstSnapshot(step);
-        digests.tick(step, isIncomparable());
+        antiEntropy.tick(step, isIncomparable());
     }
 
     private boolean isScanDue(StepState step) {
@@ -286,8 +286,8 @@ public final class Replica implements Stepper {
         source.serve(step);
         sink.merge(step).ifPresent(head -> merged(step, head));
         // The driver does not pace the increments that it grants for other work.
-        if (onlyUpkeep || !digests.isUpkeep() || isIncomparable()) {
-            digests.work(step, isIncomparable());
+        if (onlyUpkeep || !antiEntropy.isUpkeep() || isIncomparable()) {
+            antiEntropy.work(step, isIncomparable());
         }
         if (awaitsComparison()) {
             range.countScanned(step.hashed);
@@ -295,7 +295,7 @@ public final class Replica implements Stepper {
     }
 
     private boolean awaitsComparison() {
-        return range.isHandingOver() && !digests.matchesOtherHalf(members);
+        return range.isHandingOver() && !antiEntropy.matchesOtherHalf(members);
     }
 
     /** Whether the registers may differ from those of a peer that has applied the same deltas. */
@@ -314,7 +314,7 @@ public final class Replica implements Stepper {
         }
         step.recount = true;
         forks.merged(step, head);
-        digests.merged(step);
+        antiEntropy.merged(step);
         donors.merged();
         peers.snapshotMerged(step, head.applied());
     }
@@ -440,7 +440,7 @@ public final class Replica implements Stepper {
                 checkReport(up.peer(), up.view());
                 lane.confirm(step, up.peer(), up.view().applied().seq(up.peer()));
                 peers.up(step, up.peer(), up.view());
-                digests.linkChanged(step, up.peer());
+                antiEntropy.linkChanged(step, up.peer());
                 pass.announce(step, up.peer());
                 sink.peerUp(step, up.peer());
                 requestFirstSnapshot(step);
@@ -450,7 +450,7 @@ public final class Replica implements Stepper {
         @Override
         public void peerDown(Input.PeerDown down) {
             peers.down(down.peer(), latestCorrectTime(step));
-            digests.linkChanged(step, down.peer());
+            antiEntropy.linkChanged(step, down.peer());
         }
 
         @Override
@@ -484,13 +484,13 @@ public final class Replica implements Stepper {
         @Override
         public void repair(Input.Repair repair) {
             // The session may have measured the same discrepancy.
-            digests.cancel(step);
+            antiEntropy.cancel(step);
             counting.repair(step, repair);
         }
 
         @Override
         public void recheck(Input.Recheck recheck) {
-            digests.suspect(recheck.subject());
+            antiEntropy.suspect(recheck.subject());
         }
 
         @Override
@@ -629,7 +629,7 @@ public final class Replica implements Stepper {
         @Override
         public Void digest(Message.Digest digest) {
             if (acceptsFrom(from)) {
-                digests.receive(step, from, digest, isIncomparable());
+                antiEntropy.receive(step, from, digest, isIncomparable());
             }
             return null;
         }
@@ -637,7 +637,7 @@ public final class Replica implements Stepper {
         @Override
         public Void digestRows(Message.DigestRows rows) {
             if (acceptsFrom(from)) {
-                digests.rows(step, from, rows);
+                antiEntropy.rows(step, from, rows);
             }
             return null;
         }

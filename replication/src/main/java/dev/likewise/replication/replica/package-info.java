@@ -11,7 +11,7 @@
  *   <li>Catch-up: {@code CountLaneSender} and {@code CountLaneValues} deliver counts ahead of a backlog, and
  *       {@code SnapshotSource} and {@code SnapshotSink} transfer the full state.
  *   <li>Garbage collection: {@code Trimming} for delta logs, and {@code Purging} for tombstones.
- *   <li>Anti-entropy: {@code Digests} schedules the {@code AntiEntropy} sessions.
+ *   <li>Anti-entropy: {@code AntiEntropyScheduler} starts one {@code AntiEntropySession} at a time.
  *   <li>Recovery from lost and rolled-back disks: {@code RollbackDetector}, {@code ForkDetector},
  *       {@code RetiredCounterEntries} and {@code LostWrites}.
  * </ul>

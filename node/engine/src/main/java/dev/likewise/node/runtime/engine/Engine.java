@@ -62,7 +62,7 @@ public final class Engine implements Monitored {
     private final EngineCounters counters;
     private final FaultLog faults;
     private final ShardViews views;
-    private final Digests digests;
+    private final ShardDigester digester;
     private final StoreRecovery recovery;
     private final GroupCommit groupCommit;
     private final Supervisor supervisor;
@@ -101,7 +101,7 @@ public final class Engine implements Monitored {
 
         faults = new FaultLog(clock);
         views = new ShardViews(placement.shards());
-        digests = new Digests(placement.shards());
+        digester = new ShardDigester(placement.shards());
         recovery =
                 new StoreRecovery(stores, lifecycle, settings.storeRetryMillis(), supervisor.worker("store-recovery"));
 
@@ -434,7 +434,7 @@ public final class Engine implements Monitored {
 
     /** Returns the digests of all shards, indexed by shard. Blocks, and may read the whole store. */
     public List<ShardDigest> digests() {
-        return digests.of(store());
+        return digester.of(store());
     }
 
     @Override

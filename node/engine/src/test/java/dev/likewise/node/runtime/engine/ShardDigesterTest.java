@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class DigestsTest {
+class ShardDigesterTest {
     @Test
     void digestCoversRegistersInKeyOrder() throws Exception {
         try (EngineFixture node = EngineFixture.running()) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Anti-entropy finds, reports and repairs differences injected into stores, and changes nothing else. */
-class DigestsTest implements TestCluster.Listener {
+class AntiEntropyTest implements TestCluster.Listener {
     private static final ReplicaId A = TestReplica.id("a");
     private static final ReplicaId B = TestReplica.id("b");
     private static final ReplicaId C = TestReplica.id("c");

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * the shard is the same before and after, and only then is the digest cached. If a busy shard changes during three
  * attempts, the last digest is returned with the vector from before its scans.
  */
-final class Digests {
+final class ShardDigester {
     private static final int ATTEMPTS = 3;
 
     /** A digest, and the replicas whose counter entries had been derived when it was computed. */
@@ -38,7 +38,7 @@ final class Digests {
 
     private final AtomicReferenceArray<CachedDigest> cache;
 
-    Digests(int shards) {
+    ShardDigester(int shards) {
         cache = new AtomicReferenceArray<>(shards);
     }
 

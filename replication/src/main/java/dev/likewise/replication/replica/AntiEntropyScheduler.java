@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 /**
  * Schedules anti-entropy: decides when to compare this shard with a peer, and with which one. The same deltas must
  * produce the same registers, so a difference means that a disk has lost or corrupted data. Only one
- * {@link AntiEntropy} session runs at a time, and a peer that requests another is declined and soon retries. No
+ * {@link AntiEntropySession} runs at a time, and a peer that requests another is declined and soon retries. No
  * tombstone that arrives during a session is purged before its end, because it would look like a lost register.
  *
  * <p>A range in which a session or an audit finds damage is <em>rechecked</em> with every member right away, because
@@ -36,7 +36,7 @@ import java.util.function.Predicate;
  * member. The shard therefore also compares itself with each member of the other half until they match, starting as
  * soon as the new nodes have joined.
  */
-final class Digests {
+final class AntiEntropyScheduler {
     /** A write may have to wait for one increment of upkeep, and this many rows take less than a millisecond. */
     private static final int UPKEEP_ROWS_MAX = 250;
 
@@ -67,7 +67,7 @@ final class Digests {
     private final Map<DigestScope, Set<ReplicaId>> rechecks = new LinkedHashMap<>();
 
     /** The session in progress, or {@code null}. */
-    private AntiEntropy session;
+    private AntiEntropySession session;
 
     /** The scope with which that session began. */
     private DigestScope requested;
@@ -75,7 +75,7 @@ final class Digests {
     /** The applied vector when that session began. */
     private VersionVector start;
 
-    Digests(
+    AntiEntropyScheduler(
             ReplicaId self,
             DigestPass pass,
             ReplicaSettings settings,
@@ -227,9 +227,9 @@ final class Digests {
         return next.or(() -> eligible.stream().findFirst());
     }
 
-    private AntiEntropy begin(StepState step, ReplicaId partner, long id, DigestScope scope) {
+    private AntiEntropySession begin(StepState step, ReplicaId partner, long id, DigestScope scope) {
         long now = step.now.ticks();
-        session = new AntiEntropy(id, self, partner, settings.snapshots(), rules, counting, store, scope);
+        session = new AntiEntropySession(id, self, partner, settings.snapshots(), rules, counting, store, scope);
         requested = scope;
         start = step.state.applied();
         lastPartner = Optional.of(partner);

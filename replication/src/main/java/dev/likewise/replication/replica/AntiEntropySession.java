@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
  *
  * <p>Source: Demers et al., "Epidemic algorithms for replicated database maintenance", PODC 1987.
  */
-final class AntiEntropy implements AutoCloseable {
+final class AntiEntropySession implements AutoCloseable {
     /** The maximum number of register buckets that one session exchanges. The next session handles the rest. */
     private static final int EXCHANGED_MAX = 4;
 
@@ -87,7 +87,7 @@ final class AntiEntropy implements AutoCloseable {
     private boolean peerFinished;
 
     /** Creates a session, which the caller starts with {@link #initiate} or {@link #respondTo}. */
-    AntiEntropy(
+    AntiEntropySession(
             long id,
             ReplicaId self,
             ReplicaId partner,

@@ -113,13 +113,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Writes docs/man. -->
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli-codegen</artifactId>
-      <version>${picocli.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit6</artifactId>

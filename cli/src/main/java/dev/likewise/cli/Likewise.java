@@ -69,7 +69,7 @@ public final class Likewise extends CommandGroup {
     private Likewise() {}
 
     /** Builds the command tree, which can be executed once. */
-    static CommandLine commandLine(Shell shell) {
+    public static CommandLine commandLine(Shell shell) {
         Map<String, List<CommandLine>> sections = sections();
         CommandLine line = new CommandLine(new Likewise());
         line.getCommandSpec().version(Version.Versions.current().line());

@@ -51,8 +51,7 @@ class DocumentationTest {
     void messagesAndCommentsMentionExistingPages() throws IOException {
         List<String> dead = new ArrayList<>();
         for (Path source : Repository.files(
-                ".md", ".java", ".js", ".ts", ".html", ".yaml", ".yml", ".json", ".proto", ".adoc", ".sh", ".txt",
-                ".xml")) {
+                ".md", ".java", ".js", ".ts", ".html", ".yaml", ".yml", ".json", ".proto", ".sh", ".txt", ".xml")) {
             MENTION.matcher(Files.readString(source))
                     .results()
                     .filter(mention -> !Target.of(ROOT.resolve("README.md"), mention.group())

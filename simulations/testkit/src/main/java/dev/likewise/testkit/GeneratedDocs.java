@@ -7,9 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Checks that the generated parts of {@code docs} are current. With {@code -Dregenerate=true}, it rewrites them first.
@@ -45,27 +42,6 @@ public final class GeneratedDocs {
         assertSameLines(page, current, Files.readString(file));
     }
 
-    /**
-     * Checks that a directory has exactly the files of another one.
-     *
-     * @param directory relative to {@code docs}
-     */
-    public static void assertDirectory(String directory, Path generated) throws IOException {
-        Path target = DOCS.resolve(directory);
-        Map<String, String> expected = files(generated);
-        if (Boolean.getBoolean("regenerate")) {
-            for (String name : files(target).keySet()) {
-                Files.delete(target.resolve(name));
-            }
-            for (String name : expected.keySet()) {
-                Files.copy(generated.resolve(name), target.resolve(name));
-            }
-        }
-        Map<String, String> actual = files(target);
-        assertEquals(expected.keySet(), actual.keySet(), stale(directory));
-        expected.forEach((name, text) -> assertSameLines(directory + "/" + name, text, actual.get(name)));
-    }
-
     /** Reports only the first difference, because whole pages would bury the command. */
     private static void assertSameLines(String page, String expected, String actual) {
         List<String> wanted = expected.lines().toList();
@@ -78,15 +54,5 @@ public final class GeneratedDocs {
 
     private static String stale(String place) {
         return "docs/" + place + " is out of date. Run: " + COMMAND;
-    }
-
-    private static Map<String, String> files(Path directory) throws IOException {
-        Map<String, String> texts = new TreeMap<>();
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                texts.put(file.getFileName().toString(), Files.readString(file));
-            }
-        }
-        return texts;
     }
 }

@@ -30,19 +30,27 @@ public final class ProgressBar {
             lastDone = done;
             lastNanos = nanos;
         }
-        int full = (int) (CELLS * done / Math.max(all, 1));
         String left = rate < 1 ? "" : ", " + left((long) Math.ceil((all - done) / rate));
         return String.format(
                 Locale.ROOT,
-                "[%s%s] %3d %%  %,d of %,d %s, %,d/s%s",
-                "#".repeat(full),
-                ".".repeat(CELLS - full),
-                100 * done / Math.max(all, 1),
+                "%s  %,d of %,d %s, %,d/s%s",
+                draw(done, all),
                 done,
                 all,
                 noun,
                 Math.round(Math.max(rate, 0)),
                 left);
+    }
+
+    /** Returns only the bar and the percentage. */
+    public static String draw(long done, long all) {
+        int full = (int) (CELLS * done / Math.max(all, 1));
+        return String.format(
+                Locale.ROOT,
+                "[%s%s] %3d %%",
+                "#".repeat(full),
+                ".".repeat(CELLS - full),
+                100 * done / Math.max(all, 1));
     }
 
     private static String left(long seconds) {

@@ -3,10 +3,11 @@ package dev.likewise.simulations.sim;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
-import dev.likewise.cli.shell.Text;
+import dev.likewise.cli.shell.Time;
 import dev.likewise.simulations.sim.Simulation.Mode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -34,7 +35,6 @@ import picocli.CommandLine.Option;
         })
 public final class SimCommand extends BaseCommand {
     private static final long FRESH_SEED_BOUND = 1L << 40;
-    private static final int SEEDS_PER_NOTE = 100;
 
     @Option(names = "--seeds", paramLabel = "N", description = "How many seeds (default: 1000, or 1 with --seed).")
     private Long seeds;
@@ -128,13 +128,10 @@ public final class SimCommand extends BaseCommand {
         if (seed == null) {
             output.note("Starting at seed " + first);
         }
-        long began = System.nanoTime();
-        Swarm.Outcome outcome = Swarm.run(first, modes, broken, passed -> {
-            if (passed % SEEDS_PER_NOTE == 0) {
-                output.note(Text.count(passed, "seed") + " passed");
-            }
-            return passed < count && (duration == null || System.nanoTime() - began < duration.toNanos());
-        });
+        Swarm.Outcome outcome;
+        try (SeedProgress progress = new SeedProgress(output, Time.SYSTEM, count, Optional.ofNullable(duration))) {
+            outcome = Swarm.run(first, modes, broken, progress::advance);
+        }
         report.seeds(outcome, modes, broken, trace, shrink);
         return outcome.failure().isPresent() ? 1 : 0;
     }

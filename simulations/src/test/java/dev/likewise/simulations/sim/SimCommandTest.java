@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.cli.CommandRun;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +26,13 @@ class SimCommandTest {
                 .allMatch(line -> line.length() <= 80)
                 .endsWith("PASSED: all invariants held in 4 schedules");
         assertThat(run.out()).startsWith("Seeds      1 to 2, in ");
+    }
+
+    @Test
+    void terminalShowsTheProgressUntilTheSummary() {
+        CommandRun run = CommandRun.onTerminal(Map.of(), "sim", "--seed", "1", "--seeds", "2");
+
+        assertThat(run.err()).contains("]  50 %  1 seed passed").endsWith("\r\u001B[K");
     }
 
     @Test

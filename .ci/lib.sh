@@ -47,8 +47,8 @@ skip() {
     exit $skipped_status
 }
 
-# install COMMAND PACKAGE: installs a Debian package unless the command exists.
-install() {
+# install_from_apt COMMAND PACKAGE: installs a Debian package unless the command exists.
+install_from_apt() {
     if command -v "$1" >/dev/null; then return; fi
     if ! is_root || ! command -v apt-get >/dev/null; then skip "$1 is missing: install $2"; fi
     if [ ! -e "$scratch/apt-updated" ]; then apt-get update -qq && touch "$scratch/apt-updated"; fi
@@ -83,14 +83,14 @@ install_keycloak() {
 }
 
 install_browser() {
-    install chromium chromium
-    install chromium-headless-shell chromium-headless-shell
-    install chromedriver chromium-driver
+    install_from_apt chromium chromium
+    install_from_apt chromium-headless-shell chromium-headless-shell
+    install_from_apt chromedriver chromium-driver
 }
 
 install_node_js() {
-    install node nodejs
-    install npm npm
+    install_from_apt node nodejs
+    install_from_apt npm npm
 }
 
 maven() {
@@ -102,7 +102,7 @@ maven() {
 run_tests() {
     local reports=surefire-reports-$1 status=0
     shift
-    install python3 python3
+    install_from_apt python3 python3
     rm -rf {.,clients,node}/*/target/"$reports"
     maven -Dmaven.test.failure.ignore "-Dtest.reports=$reports" "$@" || status=$?
     .ci/check-reports --failures "$reports" && return "$status"
@@ -141,9 +141,9 @@ use_newest_java() {
 
 # start_docker: uses a running container engine, or starts one until the script ends.
 start_docker() {
-    install docker docker.io
+    install_from_apt docker docker.io
     if docker info >/dev/null 2>&1; then return; fi
-    install dockerd docker.io
+    install_from_apt dockerd docker.io
     dockerd --data-root "$scratch/docker" --exec-root "$scratch/docker-run" --pidfile "$scratch/docker.pid" \
         >"$scratch/docker.log" 2>&1 &
     children+=($!)
@@ -158,12 +158,12 @@ start_docker() {
 # build_packages [KIND…]: starts the container engine, and builds packages in target/dist. The image is likewise:ci.
 # shellcheck disable=SC2120
 build_packages() {
-    install curl curl
-    install zip zip
-    install unzip unzip
-    install objcopy binutils
-    install asciidoctor asciidoctor
-    install debootstrap debootstrap
+    install_from_apt curl curl
+    install_from_apt zip zip
+    install_from_apt unzip unzip
+    install_from_apt objcopy binutils
+    install_from_apt asciidoctor asciidoctor
+    install_from_apt debootstrap debootstrap
     start_docker
     # The check of the Debian package needs systemd and curl.
     docker/base.sh likewise-base:ci systemd,curl
@@ -171,5 +171,5 @@ build_packages() {
 }
 
 # Every script builds or runs the product.
-install javac openjdk-17-jdk-headless
-install mvn maven
+install_from_apt javac openjdk-17-jdk-headless
+install_from_apt mvn maven

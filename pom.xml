@@ -63,8 +63,6 @@
     <test.quiet>true</test.quiet>
     <!-- The image that container tests run. -->
     <image>likewise</image>
-    <!-- Recorded like traces. If the folder is missing, tests that replay them are skipped with a message. -->
-    <traces>${maven.multiModuleProjectDirectory}/../shared/traces</traces>
 
     <!--
       Used by the profile `full`. Error Prone's defaults apply, with warnings as errors, except:
@@ -382,7 +380,6 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <systemPropertyVariables>
-              <traces>${traces}</traces>
               <likewise.root>${maven.multiModuleProjectDirectory}</likewise.root>
               <likewise.image>${image}</likewise.image>
               <test.fork>$${surefire.forkNumber}</test.fork>

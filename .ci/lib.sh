@@ -94,7 +94,7 @@ install_node_js() {
 }
 
 maven() {
-    mvn -B -Dstyle.color=never ${TRACES:+"-Dtraces=$TRACES"} "$@"
+    mvn -B -Dstyle.color=never "$@"
 }
 
 # run_tests NAME ARGUMENT…: runs Maven, with the test reports in MODULE/target/surefire-reports-NAME. Maven would skip

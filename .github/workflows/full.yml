@@ -22,8 +22,6 @@ jobs:
       options: --privileged --init --cgroupns=host --volume /dev:/dev --volume /tmp
     env:
       SEED: ${{ inputs.seed }}
-      # The recorded traces are not in the repository.
-      TRACES: none
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5

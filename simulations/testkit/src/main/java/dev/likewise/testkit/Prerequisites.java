@@ -5,11 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /**
  * Finds what a test needs besides the JDK. If it is missing, the test is skipped with a message that names the remedy,
- * and {@code .ci/check-reports} then fails the full suite. Tests of the default build must not use this class.
+ * and {@code .ci/check-reports} fails the full suite for a missing program. Tests of the default build must not use this
+ * class.
  */
 public final class Prerequisites {
     /** Debian installs servers in directories that are only on the path of root. */
@@ -35,13 +37,19 @@ public final class Prerequisites {
     }
 
     /**
-     * Returns the path of a recorded trace, or skips the test if it is missing. Traces are not part of the repository.
+     * Returns the path of a recorded trace. Traces are not part of the repository, so the test is skipped unless the
+     * system property {@code traces} or the environment variable {@code TRACES} names their directory.
      *
-     * @param name a file name in the directory that the system property {@code traces} names
+     * @param name a file name in that directory, which is absolute or relative to the project's root
      */
     public static Path trace(String name) {
-        Path file = Path.of(System.getProperty("traces", "../../shared/traces"), name);
-        Assumptions.assumeTrue(Files.isReadable(file), file + " is missing: pass its directory as -Dtraces=DIR");
+        String directory = System.getProperty("traces", System.getenv().getOrDefault("TRACES", ""));
+        Assumptions.assumeFalse(
+                directory.isEmpty(),
+                "the recorded trace " + name
+                        + " is not in the repository: name its directory with -Dtraces=DIR or TRACES=DIR");
+        Path file = Repository.ROOT.resolve(directory).resolve(name);
+        Assertions.assertTrue(Files.isReadable(file), file + " is missing: correct or omit -Dtraces and TRACES");
         return file;
     }
 }

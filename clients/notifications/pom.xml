@@ -26,5 +26,9 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-testkit</artifactId>
+    </dependency>
   </dependencies>
 </project>

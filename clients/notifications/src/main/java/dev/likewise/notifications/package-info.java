@@ -1,5 +1,5 @@
 /**
  * Aggregates likes, comments and follows into notifications. {@code likewise notify} and the Kafka Streams application supply the store and
- * deliver the results, and the tests of the former cover the rules.
+ * deliver the results.
  */
 package dev.likewise.notifications;

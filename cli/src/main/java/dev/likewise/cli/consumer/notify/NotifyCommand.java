@@ -148,7 +148,7 @@ public final class NotifyCommand extends ConsumerCommand {
         return () -> file.map(OptOuts.File::current).orElse(OptOuts.NOTHING);
     }
 
-    static OptOuts.File openOffFile(Path path) {
+    private static OptOuts.File openOffFile(Path path) {
         Function<IOException, String> message =
                 e -> "--off-file: cannot use " + path + " (" + Failure.fileReason(e) + ")";
         try {

@@ -1,6 +1,12 @@
 package dev.likewise.cli.consumer.notify;
 
 import static dev.likewise.cli.consumer.notify.NotifierFixture.HOLD;
+import static dev.likewise.crdt.Comment.CommentStatus.DELETED;
+import static dev.likewise.crdt.Comment.CommentStatus.FILTERED;
+import static dev.likewise.crdt.Comment.CommentStatus.PENDING;
+import static dev.likewise.crdt.Comment.CommentStatus.VISIBLE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -9,6 +15,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.cli.consumer.MaterializedView;
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.RegisterChange.Content;
+import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -20,6 +30,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,10 +38,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
-/** The rules, on virtual time. Ann is the author. */
+/** What the notifier adds to the rules: the view, exports, restarts and the outbox. Ann is the author. */
 @Slow
 class NotifierTest {
+    private static final long ADDED = 1;
+    private static final long EDITED = 2;
+    private static final long MODERATED = 3;
+    private static final Context ON_POST = new Context("p1", "ann", "", "", "", "");
+
     @TempDir
     Path dir;
 
@@ -73,15 +92,33 @@ class NotifierTest {
                 .toList();
     }
 
-    private long shownLikes() {
-        return stage.shown().stream()
-                .filter(message -> !message.text("type").equals("milestone"))
-                .mapToLong(message -> message.number("likes"))
-                .sum();
-    }
-
     private void switchOff(String lines) throws IOException {
         stage.off = OptOuts.read(new BufferedReader(new StringReader(lines)));
+    }
+
+    private static RegisterKey comment(String id) {
+        return new RegisterKey(Subject.comments("p1"), id);
+    }
+
+    private static RegisterKey follower(String user) {
+        return new RegisterKey(new Subject(Relation.named("follows", Relation.IdType.USER), "ann"), user);
+    }
+
+    private FeedLine written(RegisterKey comment, String author, CommentStatus status, long rank, Context context) {
+        Content content = new Content(rank, author, "{\"text\":\"Private words\"}");
+        return stage.change(comment, 1, status.kind(), content, context, stage.now());
+    }
+
+    /** Returns all keys and values of the view. */
+    private String stored() throws RocksDBException {
+        StringBuilder all = new StringBuilder();
+        try (RocksDB db = RocksDB.openReadOnly(dir.resolve("usual").toString());
+                RocksIterator row = db.newIterator()) {
+            for (row.seekToFirst(); row.isValid(); row.next()) {
+                all.append(new String(row.key(), ISO_8859_1)).append(new String(row.value(), ISO_8859_1));
+            }
+        }
+        return all.toString();
     }
 
     @Test
@@ -103,159 +140,6 @@ class NotifierTest {
     }
 
     @Test
-    void likeRemovedDuringTheHoldProducesNoMessage() {
-        like("alice");
-        stage.pass(HOLD.minusSeconds(1));
-        unlike("alice");
-        stage.pass(ofHours(2));
-        assertThat(stage.received).isEmpty();
-        assertThat(stage.outcomes("canceled")).isEqualTo(1);
-
-        like("alice");
-        stage.pass(HOLD);
-        assertThat(stage.texts()).containsExactly("alice liked your post");
-    }
-
-    @Test
-    void furtherLikesUpdateTheMessageWithGrowingPauses() {
-        like("bob");
-        stage.pass(HOLD);
-        like("carl");
-        stage.pass(ofSeconds(59));
-        assertThat(stage.received).hasSize(1);
-        for (int user = 0; user < 21; user++) {
-            like("u" + user);
-        }
-        stage.pass(ofSeconds(1));
-        stage.pass(ofSeconds(59));
-        like("alice");
-        stage.pass(ofSeconds(60));
-        assertThat(stage.received).hasSize(2);
-        stage.pass(ofSeconds(1));
-
-        assertThat(stage.texts())
-                .containsExactly(
-                        "bob liked your post", "carl and bob liked your post", "alice and 23 others liked your post");
-        assertThat(stage.shown()).hasSize(1);
-        assertThat(stage.received)
-                .extracting(message -> message.number("revision"))
-                .containsExactly(1L, 2L, 3L);
-        assertThat(stage.shown().get(0).texts("names")).hasSize(3);
-    }
-
-    @Test
-    void afterADayANewMessageBegins() {
-        like("bob");
-        stage.pass(HOLD);
-        stage.pass(NotificationRules.MESSAGE_LIFETIME);
-        like("alice");
-        stage.pass(HOLD);
-
-        assertThat(stage.texts()).containsExactly("bob liked your post", "alice liked your post");
-        assertThat(stage.shown()).hasSize(2);
-    }
-
-    @Test
-    void tenThousandLikesInAMinuteMakeAHandfulOfMessages() {
-        for (int user = 0; user < 10_000; user++) {
-            like("u" + user);
-            if (user % 167 == 166) {
-                stage.pass(ofSeconds(1));
-            }
-        }
-        stage.pass(ofMinutes(1));
-        stage.pass(ofHours(3));
-
-        assertThat(stage.received)
-                .extracting(message -> message.text("type") + " " + message.number("likes"))
-                .containsExactly("likes 167", "milestone 1000", "sum 2", "milestone 10000", "likes 1000", "sum 9000");
-        assertThat(stage.texts()).endsWith("You got 9,000 more likes");
-        assertThat(received("sum")).allMatch(sum -> sum.texts("names").isEmpty() && !sum.has("post"));
-    }
-
-    @Test
-    void summariesEndAfterTheBurst() {
-        for (int user = 0; user < 1001; user++) {
-            like("u" + user);
-        }
-        stage.pass(ofMinutes(5));
-        stage.like("p2", "bob", "ann");
-        stage.pass(NotificationRules.SUMS_DURATION);
-        stage.like("p2", "alice", "ann");
-        stage.pass(HOLD);
-
-        assertThat(stage.texts()).endsWith("You got 2 more likes", "alice liked your post");
-    }
-
-    @Test
-    void recipientAtTheLimitGetsASummaryOfTheRest() {
-        for (int post = 0; post < 120; post++) {
-            stage.like("p" + post, "bob", "ann");
-            stage.skip(ofSeconds(25));
-            stage.follow();
-        }
-        assertThat(stage.received).hasSize(20);
-        stage.like("other", "bob", "carl");
-        stage.pass(HOLD);
-        assertThat(stage.received).hasSize(21);
-
-        stage.pass(ofHours(1));
-
-        assertThat(received("likes")).hasSize(20);
-        assertThat(stage.texts()).endsWith("You got 101 more likes");
-    }
-
-    @Test
-    void aLaterUnlikeCorrectsTheMessageQuietly() {
-        like("alice", "bob");
-        stage.pass(HOLD);
-        unlike("bob");
-        stage.pass(ofMinutes(1));
-        unlike("alice");
-        stage.pass(ofMinutes(2));
-
-        assertThat(stage.texts()).containsExactly("bob and alice liked your post", "alice liked your post", "");
-        assertThat(stage.received).extracting(message -> message.flag("quiet")).containsExactly(false, true, true);
-        assertThat(stage.received)
-                .extracting(message -> message.flag("withdrawn"))
-                .containsExactly(false, false, true);
-    }
-
-    @Test
-    void likeRemovedBeforeTheNextUpdateProducesNoUpdate() {
-        like("alice", "bob", "carl");
-        stage.pass(HOLD);
-        like("dora");
-        stage.pass(ofSeconds(30));
-        unlike("dora");
-        stage.pass(ofHours(1));
-        assertThat(stage.received).hasSize(1);
-
-        like("dora");
-        stage.pass(HOLD);
-        assertThat(stage.shown().get(0).flag("quiet")).isFalse();
-    }
-
-    @Test
-    void repeatedLikingNotifiesOnce() {
-        for (int round = 0; round < 30; round++) {
-            like("bob");
-            stage.follow();
-            stage.skip(ofMinutes(5));
-            stage.follow();
-            unlike("bob");
-            stage.skip(ofMinutes(5));
-            stage.follow();
-        }
-        like("bob");
-        stage.pass(ofHours(2));
-
-        assertThat(stage.received).filteredOn(message -> !message.flag("quiet")).hasSize(1);
-        assertThat(stage.received).hasSizeLessThan(12);
-        assertThat(shownLikes()).isEqualTo(1);
-    }
-
-    @Test
     void ineligibleLikesDoNotNotify() {
         like("ann");
         stage.like("p2", "bob", "");
@@ -270,31 +154,6 @@ class NotifierTest {
 
         assertThat(stage.received).isEmpty();
         assertThat(List.of("own", "no_author", "old")).allMatch(outcome -> stage.outcomes(outcome) == 1);
-    }
-
-    @Test
-    void rewriteOfTheSameLikeDoesNotNotify() {
-        like("alice");
-        stage.pass(HOLD);
-        like("alice");
-        stage.pass(ofHours(1));
-
-        assertThat(stage.texts()).containsExactly("alice liked your post");
-    }
-
-    @Test
-    void visitorsAreCountedButNeverNamed() {
-        like(Relation.VISITOR_PREFIX + "one");
-        stage.pass(HOLD);
-        like(Relation.VISITOR_PREFIX + "two");
-        stage.pass(ofMinutes(1));
-        like("alice", Relation.VISITOR_PREFIX + "three");
-        stage.pass(ofMinutes(2));
-
-        assertThat(stage.texts())
-                .containsExactly(
-                        "Somebody liked your post", "2 people liked your post", "alice and 3 others liked your post");
-        assertThat(stage.received.toString()).doesNotContain("visitor");
     }
 
     @Test
@@ -324,22 +183,6 @@ class NotifierTest {
 
         assertThat(stage.texts()).containsExactly("carl and others liked your post");
         assertThat(stage.received.get(0).members()).doesNotContainKey("likes");
-    }
-
-    @Test
-    void optOutsSuppressMessages() throws IOException {
-        switchOff("all\nsome\tpost\tsome-1\nlikes\tlikes\nstones\tmilestones\n");
-        for (String post : List.of("all-1", "some-1", "some-2", "likes-1", "stones-1")) {
-            String author = post.substring(0, post.indexOf('-'));
-            stage.write(RegisterKey.base(post), 999, author, stage.now());
-            stage.like(post, "bob", author);
-        }
-        stage.pass(ofMinutes(1));
-
-        assertThat(stage.received)
-                .extracting(message -> message.text("post") + " " + message.text("type"))
-                .containsExactlyInAnyOrder("some-2 likes", "some-2 milestone", "likes-1 milestone", "stones-1 likes");
-        assertThat(stage.outcomes("switched_off")).isEqualTo(3);
     }
 
     @Test
@@ -542,5 +385,74 @@ class NotifierTest {
         assertThat(tables)
                 .as("the size of the outbox, the notifier's own row, and the last delivery's number")
                 .containsExactly('n', 'o', 'p');
+    }
+
+    @Test
+    void commentsTheirLikesAndFollowsReachTheRules() {
+        RegisterKey reply = new RegisterKey(Subject.replies("c1"), "r1");
+        RegisterKey like = new RegisterKey(Subject.likesOfComment("c1"), "cy");
+        stage.write(written(comment("c1"), "bob", VISIBLE, ADDED, ON_POST));
+        stage.write(written(reply, "ann", VISIBLE, ADDED, new Context("p1", "ann", "bob", "", "", "")));
+        stage.write(stage.change(like, 1, 0, Content.NONE, new Context("p1", "ann", "", "", "bob", ""), stage.now()));
+        stage.set(follower("dora"), true);
+        stage.pass(ofMinutes(5));
+        assertThat(stage.texts())
+                .containsExactlyInAnyOrder(
+                        "bob commented on your post",
+                        "ann replied to your comment",
+                        "cy liked your comment",
+                        "dora followed you");
+
+        stage.write(written(reply, "", DELETED, Body.FINAL, Context.NONE));
+        stage.pass(ofMinutes(5));
+        assertThat(received("replies"))
+                .extracting(message -> message.flag("withdrawn"))
+                .containsExactly(false, true);
+    }
+
+    @Test
+    void lateAddOrEditDoesNotBeatADeletionOrAVerdict() {
+        stage.write(written(comment("c1"), "", DELETED, Body.FINAL, Context.NONE));
+        stage.write(written(comment("c2"), "cy", FILTERED, MODERATED, ON_POST));
+        stage.follow();
+        stage.restart();
+        stage.write(written(comment("c1"), "bob", VISIBLE, ADDED, ON_POST));
+        stage.write(written(comment("c2"), "cy", VISIBLE, EDITED, ON_POST));
+        stage.pass(ofHours(1));
+
+        assertThat(stage.received).isEmpty();
+    }
+
+    @Test
+    void commentsAndFollowsOfTheFirstExportNotifyNobody() {
+        stage.close();
+        stage = new NotifierFixture(dir.resolve("new"), NotifierFixture.USUAL);
+        stage.export(List.of(
+                written(comment("c1"), "bob", VISIBLE, ADDED, ON_POST),
+                stage.change(follower("bob"), 1, "", stage.now())));
+        stage.write(written(comment("c1"), "bob", VISIBLE, EDITED, ON_POST));
+        stage.pass(ofHours(1));
+
+        assertThat(stage.received).isEmpty();
+    }
+
+    @Test
+    void textIsNeverStoredAndErasedIdsDisappear() throws RocksDBException {
+        Instant since = stage.now();
+        RegisterKey reply = new RegisterKey(Subject.replies("by-erased-other"), "reply-1");
+        stage.write(
+                written(reply, "erased-user", VISIBLE, ADDED, new Context("p1", "ann", "erased-other", "", "", "")));
+        stage.write(written(comment("comment-1"), "erased-user", PENDING, ADDED, ON_POST));
+        stage.set(follower("erased-user"), true);
+        stage.pass(ofMinutes(1));
+        assertThat(stored()).contains("erased-user", "erased-other", "reply-1").doesNotContain("Private");
+
+        for (RegisterKey erased : List.of(reply, comment("comment-1"))) {
+            stage.write(stage.change(erased, 0, 0, new Content(Body.FINAL, "", ""), Context.NONE, since));
+        }
+        stage.set(follower("erased-user"), false);
+        stage.pass(ofDays(9));
+
+        assertThat(stored()).doesNotContain("erased-", "reply-1", "comment-1");
     }
 }

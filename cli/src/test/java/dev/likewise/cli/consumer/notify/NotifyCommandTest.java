@@ -170,6 +170,19 @@ class NotifyCommandTest {
         }
     }
 
+    @Test
+    void invalidOptOutFileIsReportedWithItsLine() throws IOException {
+        Path off = Files.writeString(dir.resolve("off"), "ann\nzoe\tall\n");
+
+        CommandRun run = CommandRun.of(
+                ("notify --data " + dir.resolve("data") + " --webhook http://a --secret-file s --off-file " + off)
+                        .split(" "));
+
+        assertThat(run.err())
+                .contains("--off-file: cannot use " + off + " (line 2 is invalid")
+                .doesNotContain("zoe");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

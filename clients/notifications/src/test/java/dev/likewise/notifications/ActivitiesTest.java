@@ -1,59 +1,42 @@
-package dev.likewise.cli.consumer.notify;
+package dev.likewise.notifications;
 
-import static dev.likewise.cli.consumer.notify.NotifierFixture.HOLD;
 import static dev.likewise.crdt.Comment.CommentStatus.BLOCKED;
 import static dev.likewise.crdt.Comment.CommentStatus.DELETED;
 import static dev.likewise.crdt.Comment.CommentStatus.FILTERED;
 import static dev.likewise.crdt.Comment.CommentStatus.PENDING;
 import static dev.likewise.crdt.Comment.CommentStatus.VISIBLE;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static dev.likewise.notifications.RulesFixture.HOLD;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.JsonObject;
-import dev.likewise.cli.consumer.FeedLine;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterChange.Content;
 import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.notifications.NotificationRules;
-import dev.likewise.notifications.OptOuts;
-import dev.likewise.testkit.Slow;
-import java.io.BufferedReader;
+import dev.likewise.notifications.NotificationRules.Outcome;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /** The rules for comments, replies, their likes and follows, on virtual time. Ann has written the post p1. */
-@Slow
 class ActivitiesTest {
     private static final long ADDED = 1;
     private static final long EDITED = 2;
     private static final Relation FOLLOWS = Relation.named("follows", Relation.IdType.USER);
 
-    @TempDir
-    Path dir;
-
-    private NotifierFixture stage;
+    private RulesFixture stage = new RulesFixture(RulesFixture.USUAL);
     private long verdicts = EDITED;
 
     private final class Written {
@@ -68,13 +51,13 @@ class ActivitiesTest {
             this.context = context;
         }
 
-        FeedLine line(CommentStatus status, long rank) {
+        RegisterChange change(CommentStatus status, long rank) {
             Content content = new Content(rank, author, "{\"text\":\"Private words\"}");
             return stage.change(key, 1, status.kind(), content, context, since);
         }
 
         Written write(CommentStatus status, long rank) {
-            stage.write(line(status, rank));
+            stage.write(change(status, rank));
             return this;
         }
 
@@ -90,21 +73,6 @@ class ActivitiesTest {
         void delete() {
             stage.write(stage.change(key, 1, DELETED.kind(), new Content(Body.FINAL, "", "{}"), Context.NONE, since));
         }
-
-        void erase() {
-            stage.write(stage.change(key, 0, 0, new Content(Body.FINAL, "", ""), Context.NONE, since));
-        }
-    }
-
-    @BeforeEach
-    void start() {
-        stage = new NotifierFixture(dir.resolve("usual"), NotifierFixture.USUAL);
-        stage.export(List.of());
-    }
-
-    @AfterEach
-    void stop() {
-        stage.close();
     }
 
     private Written comment(String id, String author) {
@@ -141,10 +109,10 @@ class ActivitiesTest {
         stage.set(key(FOLLOWS, "ann", user), true);
     }
 
-    private static List<String> fields(List<JsonObject> messages, String... names) {
+    private static List<String> fields(List<Notification> messages, String... names) {
         return messages.stream()
                 .map(message -> Stream.of(names)
-                        .map(name -> message.members().getOrDefault(name, "-").toString())
+                        .map(name -> message.fields().getOrDefault(name, "-").toString())
                         .collect(Collectors.joining(" "))
                         .strip())
                 .toList();
@@ -152,22 +120,6 @@ class ActivitiesTest {
 
     private List<String> received(String... names) {
         return fields(stage.received, names);
-    }
-
-    private void switchOff(String lines) throws IOException {
-        stage.off = OptOuts.read(new BufferedReader(new StringReader(lines)));
-    }
-
-    /** Returns all keys and values of the view. */
-    private String stored() throws RocksDBException {
-        StringBuilder all = new StringBuilder();
-        try (RocksDB db = RocksDB.openReadOnly(dir.resolve("usual").toString());
-                RocksIterator row = db.newIterator()) {
-            for (row.seekToFirst(); row.isValid(); row.next()) {
-                all.append(new String(row.key(), ISO_8859_1)).append(new String(row.value(), ISO_8859_1));
-            }
-        }
-        return all.toString();
     }
 
     @Test
@@ -186,7 +138,7 @@ class ActivitiesTest {
                         "bob replies p1 r1 ann replied to your comment",
                         "bob comment_likes p1 by-bob cy liked your comment",
                         "ann followers - - dora followed you");
-        assertThat(stage.received).allMatch(message -> message.number(message.text("type")) == 1);
+        assertThat(stage.received).allMatch(message -> message.counts().get(message.type()) == 1);
     }
 
     @Test
@@ -212,22 +164,7 @@ class ActivitiesTest {
         stage.pass(ofHours(1));
 
         assertThat(stage.received).isEmpty();
-        assertThat(stage.outcomes("canceled")).isEqualTo(4);
-    }
-
-    @Test
-    void lateAddOrEditDoesNotBeatADeletionOrAVerdict() {
-        Written deleted = comment("c1", "bob");
-        Written hidden = comment("c2", "cy");
-        deleted.delete();
-        hidden.moderate(FILTERED);
-        stage.follow();
-        stage.restart();
-        deleted.add();
-        hidden.write(VISIBLE, EDITED);
-        stage.pass(ofHours(1));
-
-        assertThat(stage.received).isEmpty();
+        assertThat(stage.outcomes(Outcome.CANCELED)).isEqualTo(4);
     }
 
     @Test
@@ -255,10 +192,7 @@ class ActivitiesTest {
 
     @Test
     void restoredCommentDoesNotNotifyAgainWhileItsDateIsRecent() {
-        stage.close();
-        stage = new NotifierFixture(
-                dir.resolve("week"), new NotificationRules.Policy(HOLD, ofMinutes(1), ofDays(7), 20, 1000, 1000));
-        stage.export(List.of());
+        stage = new RulesFixture(new NotificationRules.Policy(HOLD, ofMinutes(1), ofDays(7), 20, 1000, 1000));
         Written comment = comment("c1", "bob").add();
         stage.pass(ofDays(3));
         comment.write(VISIBLE, EDITED).moderate(FILTERED);
@@ -306,7 +240,7 @@ class ActivitiesTest {
 
     @Test
     void namesAreOrderedByTheirWritesAndNotByArrival() {
-        FeedLine earlier = comment("c1", "bob").line(VISIBLE, ADDED);
+        RegisterChange earlier = comment("c1", "bob").change(VISIBLE, ADDED);
         comment("c2", "cy").add();
         stage.pass(ofSeconds(1));
         stage.write(earlier);
@@ -417,13 +351,7 @@ class ActivitiesTest {
     }
 
     @Test
-    void firstExportAndOldDataNotifyNobody() {
-        stage.close();
-        stage = new NotifierFixture(dir.resolve("new"), NotifierFixture.USUAL);
-        Written exported = comment("c1", "bob");
-        stage.export(
-                List.of(exported.line(VISIBLE, ADDED), stage.change(key(FOLLOWS, "ann", "bob"), 1, "", stage.now())));
-        exported.write(VISIBLE, EDITED);
+    void oldDataNotifiesNobody() {
         Written imported = comment("c2", "cy");
         imported.since = stage.now().minus(ofHours(25));
         imported.add().moderate(FILTERED);
@@ -436,7 +364,7 @@ class ActivitiesTest {
 
     @Test
     void optOutsApplyPerTypeAndPerPost() throws IOException {
-        switchOff("ann\tpost\tp1\nann\tfollowers\nbob\treplies\ncy\tcomment_likes\ndora\tpost\tp1\n");
+        stage.switchOff("ann\tpost\tp1\nann\tfollowers\nbob\treplies\ncy\tcomment_likes\ndora\tpost\tp1\n");
         comment("p2", "c1", "zoe").add();
         follow("zoe");
         for (String user : List.of("bob", "cy", "dora")) {
@@ -492,7 +420,7 @@ class ActivitiesTest {
 
         assertThat(received("type", "comment", "timestamp"))
                 .filteredOn(message -> message.startsWith("replies"))
-                .containsExactly("replies r1 2030-01-01T01:01:00.000Z");
+                .containsExactly("replies r1 2030-01-01T01:01:00Z");
     }
 
     @Test
@@ -510,7 +438,7 @@ class ActivitiesTest {
         likeComment("bob", "ann", 1);
         stage.pass(ofMinutes(55));
         assertThat(stage.received).hasSize(20);
-        switchOff("ann\tcomment_likes");
+        stage.switchOff("ann\tcomment_likes");
         stage.pass(ofMinutes(10));
 
         assertThat(received("type")).filteredOn("comments"::equals).hasSize(10);
@@ -527,21 +455,5 @@ class ActivitiesTest {
         }
 
         assertThat(received("type")).contains("sum");
-    }
-
-    @Test
-    void textIsNeverStoredAndErasedIdsDisappear() throws RocksDBException {
-        Written visible = reply("reply-1", "erased-user", "erased-other", "").add();
-        Written held = comment("comment-1", "erased-user").write(PENDING, ADDED);
-        follow("erased-user");
-        stage.pass(ofMinutes(1));
-        assertThat(stored()).contains("erased-user", "erased-other", "reply-1").doesNotContain("Private");
-
-        visible.erase();
-        held.erase();
-        stage.set(key(FOLLOWS, "ann", "erased-user"), false);
-        stage.pass(ofDays(9));
-
-        assertThat(stored()).doesNotContain("erased-", "reply-1", "comment-1");
     }
 }

@@ -1,11 +1,9 @@
-package dev.likewise.cli.consumer.notify;
+package dev.likewise.notifications;
 
 import static dev.likewise.notifications.Notification.MessageType.LIKES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.cli.shell.Failure;
-import dev.likewise.notifications.OptOuts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -25,9 +23,13 @@ class OptOutsTest {
                 Files.writeString(dir.resolve("new"), text), dir.resolve("off"), StandardCopyOption.ATOMIC_MOVE);
     }
 
+    private static OptOuts.File open(Path path) throws IOException {
+        return new OptOuts.File(path, IOException::toString);
+    }
+
     @Test
     void newFileAppliesImmediatelyAndAnUnusableOneIsIgnored() throws IOException {
-        OptOuts.File file = NotifyCommand.openOffFile(replace("ann\n"));
+        OptOuts.File file = open(replace("ann\n"));
         assertThat(file.current().has("ann", LIKES, "p1")).isTrue();
 
         replace("bob\r\n");
@@ -52,8 +54,8 @@ class OptOutsTest {
     void aWrongLineIsNamedByItsNumber(String line) throws IOException {
         Path path = replace("ann\n" + line + "\n");
 
-        assertThatThrownBy(() -> NotifyCommand.openOffFile(path))
-                .isInstanceOf(Failure.class)
+        assertThatThrownBy(() -> open(path))
+                .isInstanceOf(IOException.class)
                 .hasMessageContaining("line 2 is invalid")
                 .hasMessageNotContaining("zoe");
     }
@@ -61,11 +63,11 @@ class OptOutsTest {
     @Test
     void aFileThatIsTooLargeIsRejected() throws IOException {
         Path path = replace("\n".repeat(OptOuts.LINES_MAX + 1));
-        assertThatThrownBy(() -> NotifyCommand.openOffFile(path)).hasMessageContaining("at most 1000000");
+        assertThatThrownBy(() -> open(path)).hasMessageContaining("at most 1000000");
 
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.setLength(OptOuts.FILE_BYTES_MAX + 1);
         }
-        assertThatThrownBy(() -> NotifyCommand.openOffFile(path)).hasMessageContaining("at most 33554432");
+        assertThatThrownBy(() -> open(path)).hasMessageContaining("at most 33554432");
     }
 }

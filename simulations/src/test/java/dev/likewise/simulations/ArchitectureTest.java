@@ -35,7 +35,7 @@ import java.nio.channels.AsynchronousSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.Timer;
@@ -43,7 +43,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
@@ -252,7 +253,7 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule THE_CORE_HAS_NO_CLOCKS_THREADS_LOGS_OR_RANDOMNESS = noClasses()
+    static final ArchRule THE_CORE_HAS_NO_CLOCKS_THREADS_LOGS_OR_IO = noClasses()
             .that()
             .resideInAnyPackage("dev.likewise.crdt..", "dev.likewise.replication..")
             .should()
@@ -260,17 +261,80 @@ class ArchitectureTest {
             .areAssignableTo(Thread.class)
             .orShould()
             .dependOnClassesThat()
-            .areAssignableTo(Clock.class)
+            .areAssignableTo(InstantSource.class)
             .orShould()
             .dependOnClassesThat()
-            .areAssignableTo(ThreadLocalRandom.class)
-            .orShould()
-            .dependOnClassesThat()
-            .resideInAnyPackage("org.slf4j..", "java.net..", "java.nio.file..", "java.util.concurrent..")
-            .orShould()
-            .callMethod(System.class, "currentTimeMillis")
-            .orShould()
-            .callMethod(System.class, "nanoTime");
+            .resideInAnyPackage("org.slf4j..", "java.net..", "java.nio.file..", "java.util.concurrent..");
+
+    private static final DescribedPredicate<JavaAccess<?>> READS_THE_WALL_CLOCK = calls(
+            "reads the wall clock",
+            "java.lang.System.currentTimeMillis.*",
+            "java.time.\\w+.now\\((java.time.ZoneId)?\\)",
+            "java.time.(Clock|InstantSource).(system|tick[MS]).*",
+            "java.util.Date.<init>\\(\\)");
+
+    private static final DescribedPredicate<JavaAccess<?>> READS_THE_MONOTONIC_CLOCK =
+            calls("reads the monotonic clock", "java.lang.System.nanoTime.*");
+
+    private static final DescribedPredicate<JavaAccess<?>> IS_RANDOM_WITHOUT_A_SEED = calls(
+            "is random without a seed",
+            "java.util.concurrent.ThreadLocalRandom.current.*",
+            "java.security.SecureRandom.*",
+            "java.util.(Splittable)?Random.<init>\\(\\)",
+            "java.util.random.RandomGenerator.(getDefault|of)\\(.*",
+            "java.lang.Math.random.*",
+            "java.util.UUID.randomUUID.*",
+            "java.util.Collections.shuffle\\(java.util.List\\)");
+
+    private static final DescribedPredicate<JavaAccess<?>> SLEEPS = calls(
+            "sleeps",
+            "java.(lang.Thread|util.concurrent.TimeUnit).sleep.*",
+            "java.util.concurrent.locks.LockSupport.park.*");
+
+    /** Matches calls and method references by patterns for the target's full name and parameter types. */
+    private static DescribedPredicate<JavaAccess<?>> calls(String description, String... patterns) {
+        Predicate<String> matches = Pattern.compile(String.join("|", patterns)).asMatchPredicate();
+        return DescribedPredicate.describe(
+                description, access -> matches.test(access.getTarget().getFullName()));
+    }
+
+    /** {@code SimCommand} draws the first seed, and {@code Swarm} measures and limits the time of a search. */
+    @ArchTest
+    static final ArchRule THE_CORE_AND_THE_SIMULATOR_ARE_DETERMINISTIC = noClasses()
+            .that()
+            .resideInAnyPackage("dev.likewise.crdt..", "dev.likewise.replication..", "dev.likewise.simulations.sim..")
+            .and()
+            .haveNameNotMatching(".*\\.sim\\.(SimCommand|Swarm)")
+            .should()
+            .accessTargetWhere(READS_THE_WALL_CLOCK
+                    .or(READS_THE_MONOTONIC_CLOCK)
+                    .or(IS_RANDOM_WITHOUT_A_SEED)
+                    .or(SLEEPS))
+            .because("a seed must reproduce a run; take the time or a generator as an argument");
+
+    @ArchTest
+    static final ArchRule COMPONENTS_ARE_GIVEN_THEIR_WALL_CLOCK = noClasses()
+            .that()
+            .resideInAnyPackage(
+                    "dev.likewise.node.*..",
+                    "dev.likewise.common..",
+                    "dev.likewise.notifications..",
+                    "dev.likewise.kafka..")
+            .and()
+            .doNotHaveSimpleName("SystemClock")
+            .should()
+            .accessTargetWhere(READS_THE_WALL_CLOCK)
+            .because("tests must be able to set the time; take a clock from the composition root");
+
+    @ArchTest
+    static final ArchRule ONLY_THE_ENGINE_OF_A_NODE_SLEEPS = noClasses()
+            .that()
+            .resideInAPackage("dev.likewise.node..")
+            .and()
+            .resideOutsideOfPackage("dev.likewise.node.runtime..")
+            .should()
+            .accessTargetWhere(SLEEPS)
+            .because("other code may run on an event loop; schedule a task instead");
 
     @ArchTest
     static final ArchRule NODES_AND_GATEWAYS_START_ONLY_SUPERVISED_WORK = noClasses()

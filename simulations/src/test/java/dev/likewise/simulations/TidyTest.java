@@ -12,21 +12,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks what the compiler cannot: clocks that are read outside the adapters, and tests that sleep. */
+/** Checks the text of all sources, including the tests, which {@link ArchitectureTest} does not analyze. */
 class TidyTest {
-    private static final Pattern WALL_CLOCK = Pattern.compile("currentTimeMillis|Instant\\.now\\(\\)|new Random\\(");
     private static final Pattern SLEEP = Pattern.compile("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep");
     private static final List<String> LEFT_TO_DO = List.of("TO" + "DO", "FIX" + "ME", "XX" + "X");
-
-    @Test
-    void onlyAdaptersUseTheWallClockOrRandomness() throws IOException {
-        assertThat(linesWith(WALL_CLOCK, path -> path.contains("/src/main/")))
-                .as("take the time or a generator as an argument, or add the adapter to this list")
-                .allMatch(line ->
-                        line.contains("/node/engine/src/main/java/dev/likewise/node/runtime/engine/SystemClock.java")
-                                || line.contains("/cli/src/main/")
-                                || line.contains("/docs/examples/"));
-    }
 
     @Test
     void onlyTheCommandLineSleeps() throws IOException {

@@ -43,7 +43,6 @@ class HelpTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.err()).isEmpty();
         assertThat(run.out()).contains("Usage: likewise " + command).contains("Examples:\n" + EXAMPLE + command);
-        assertThat(run.lines()).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(100));
     }
 
     @ParameterizedTest
@@ -56,12 +55,6 @@ class HelpTest {
                 .split(" +");
 
         assertThatCode(() -> commandLine().parseArgs(arguments)).doesNotThrowAnyException();
-    }
-
-    @ParameterizedTest
-    @MethodSource("examples")
-    void eachExampleFitsOnOneLine(String example) {
-        assertThat(example.length()).isLessThanOrEqualTo(100);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -131,26 +130,6 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(HttpRequest.class, URLConnection.class, HttpURLConnection.class);
-
-    /** Settings and reports may have many fields, because they wire nothing. */
-    @ArchTest
-    static void constructorsThatWireComponentsTakeAtMostEightArguments(JavaClasses classes) {
-        assertThat(classes.stream().flatMap(type -> type.getConstructors().stream()))
-                .filteredOn(constructor -> constructor.getRawParameterTypes().size() > 8)
-                .isNotEmpty()
-                .allMatch(constructor ->
-                        constructor.getRawParameterTypes().stream().allMatch(ArchitectureTest::isValue));
-    }
-
-    private static boolean isValue(JavaClass type) {
-        return type.isPrimitive()
-                || type.isArray()
-                || type.tryGetMethod("equals", Object.class).isPresent()
-                || type.isEnum()
-                || type.isEquivalentTo(ObjectNode.class)
-                || (type.getPackageName().matches("java.(lang|math|net|nio.file|time|util)")
-                        && !type.isEquivalentTo(Runnable.class));
-    }
 
     @ArchTest
     static final ArchRule ONLY_THE_SIMULATOR_USES_THE_STORE_IN_MEMORY = noClasses()

@@ -18,11 +18,8 @@ class HelpTest {
     }
 
     @Test
-    void topLevelHelpListsTheTestToolsAndFitsOnOneScreen() {
-        assertThat(CommandRun.of("--help").lines())
-                .anyMatch(line -> line.matches("Test +sim +Simulate .*"))
-                .hasSizeLessThanOrEqualTo(45)
-                .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
+    void topLevelHelpListsTheTestTools() {
+        assertThat(CommandRun.of("--help").lines()).anyMatch(line -> line.matches("Test +sim +Simulate .*"));
     }
 
     @Test

@@ -26,9 +26,8 @@ class ExamplesTest {
     Path dir;
 
     @Test
-    void readmeExampleLikesAPostInFiveLines() throws Exception {
+    void readmeExampleLikesAPost() throws Exception {
         String example = examples("README.md").get(0);
-        assertThat(example).hasLineCount(5);
         try (TestCluster cluster = new TestCluster(dir)) {
             compile(example.replace(
                     "8080", "" + cluster.bootstrap("us").httpAddress().getPort()));

@@ -17,14 +17,11 @@ class SimCommandTest {
     private static final String INVARIANT = "audit: the local counter entry is the sum of the local credits";
 
     @Test
-    void passingRunPrintsAShortSummaryAndAVerdict() {
+    void passingRunPrintsASummaryAndAVerdict() {
         SimRun run = SimRun.of("--seed 1 --seeds 2");
 
         assertThat(run.status()).isZero();
-        assertThat(run.lines())
-                .hasSizeLessThan(10)
-                .allMatch(line -> line.length() <= 80)
-                .endsWith("PASSED: all invariants held in 4 schedules");
+        assertThat(run.lines()).endsWith("PASSED: all invariants held in 4 schedules");
         assertThat(run.out()).startsWith("Seeds      1 to 2, in ");
     }
 

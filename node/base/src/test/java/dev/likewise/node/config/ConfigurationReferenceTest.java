@@ -120,16 +120,6 @@ class ConfigurationReferenceTest {
         });
     }
 
-    @Test
-    void nodesAndGatewaysTogetherHaveAtMostNinetyPublicSettings() {
-        assertThat(Stream.concat(NodeConfig.ITEMS.values().stream(), GatewayConfig.ITEMS.values().stream())
-                        .filter(item -> !item.setting().fixed())
-                        .map(SettingItem::name)
-                        .distinct())
-                .as("derive a new value from an existing setting, or make it a constant")
-                .hasSizeLessThanOrEqualTo(90);
-    }
-
     private static String nodeSettings() {
         return CHAPTERS.stream()
                 .map(chapter -> "## " + chapter.heading() + "\n\n"

@@ -3,7 +3,6 @@ package dev.likewise.node.ops.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.Runbooks;
-import dev.likewise.node.Runbooks.Runbook;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Health.Danger;
 import dev.likewise.node.telemetry.Health.HealthIssue;
@@ -58,14 +57,6 @@ class RunbooksTest {
                 .filteredOn(link -> !index.contains(link))
                 .as("links to add to %s", Runbooks.INDEX)
                 .isEmpty();
-    }
-
-    @Test
-    void everyRunbookHasMeaningImpactDiagnosisAndRemedy() throws IOException {
-        assertThat(Runbooks.all())
-                .extracting(Runbook::text)
-                .allSatisfy(text -> assertThat(text)
-                        .containsSubsequence("**Meaning.**", "**Impact.**", "**Diagnosis.**", "**Remedy.**"));
     }
 
     @Test

@@ -16,7 +16,7 @@
     </license>
   </licenses>
 
-  <!-- Dependencies point one way: crdt <- replication <- node <- cli; simulations beside them. The client needs none. -->
+  <!-- ARCHITECTURE.md shows how the modules depend on each other. -->
   <modules>
     <module>simulations/testkit</module>
     <module>crdt</module>

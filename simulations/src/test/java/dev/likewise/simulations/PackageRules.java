@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The packages of the code are those that {@code ARCHITECTURE.md} draws. {@link ArchitectureTest} runs these rules. */
+/** The dependencies between packages. {@link ArchitectureTest} runs these rules. */
 abstract class PackageRules {
     private static final String FEATURE = "dev.likewise.node.feature.";
 
@@ -35,7 +35,7 @@ abstract class PackageRules {
         }
     }
 
-    /** The module graph keeps features out of the layers below them. These packages share a module with features or lie above them. */
+    /** The module graph does not keep features out of these packages, which share their module or lie above them. */
     @ArchTest
     static final ArchRule SHARED_PACKAGES_IMPORT_NO_FEATURE = noClasses()
             .that()

@@ -76,7 +76,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The features that a node and a gateway run, in the order in which they start. Those that are added with {@link Services#ifEnabled} depend on the setting {@code features}. */
+/**
+ * The features that a node and a gateway run, in the order in which they start. Those that are added with {@link
+ * Services#ifEnabled} depend on the setting {@code features}.
+ */
 public final class Features {
     private Features() {}
 

@@ -1102,6 +1102,7 @@ paths:
       operationId: liked
       tags: [Likes]
       summary: Check which of several posts the user likes
+      description: Unlike `GET /v1/likes`, it reads no counts, so a gateway asks only the user's own cell.
       parameters:
         - $ref: "#/components/parameters/posts"
         - $ref: "#/components/parameters/user"
@@ -1162,11 +1163,13 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
-    put:
-      operationId: putLikeByQuery
+    post:
+      operationId: likeByQuery
       tags: [Likes]
-      summary: Like a post, with its id in the query
-      description: Takes the post id in the query, for proxies that decode `%2F` in paths.
+      summary: Like a post whose id is unsafe in a path
+      description: >-
+        The same as `POST /v1/posts/{post}/likes`, for the ids that proxies alter in a path. See "Ids" in
+        `docs/reference/http-conventions.md`.
       parameters:
         - $ref: "#/components/parameters/postQuery"
         - $ref: "#/components/parameters/user"
@@ -1204,119 +1207,15 @@ paths:
         default:
           $ref: "#/components/responses/Problem"
     delete:
-      operationId: deleteLikeByQuery
+      operationId: unlikeByQuery
       tags: [Likes]
-      summary: Unlike a post, with its id in the query
-      description: Takes the post id in the query, for proxies that decode `%2F` in paths.
+      summary: Unlike a post whose id is unsafe in a path
+      description: The same as `DELETE /v1/posts/{post}/likes`, for the ids that proxies alter in a path.
       parameters:
         - $ref: "#/components/parameters/postQuery"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
         - $ref: "#/components/parameters/session"
-        - $ref: "#/components/parameters/tapAge"
-        - $ref: "#/components/parameters/tapTime"
-        - $ref: "#/components/parameters/tapBefore"
-        - $ref: "#/components/parameters/idempotencyKey"
-        - $ref: "#/components/parameters/prefer"
-      responses:
-        "200":
-          $ref: "#/components/responses/Tap"
-        "401":
-          $ref: "#/components/responses/Unauthorized"
-        "409":
-          $ref: "#/components/responses/TapRejected"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "422":
-          $ref: "#/components/responses/Problem"
-        "429":
-          $ref: "#/components/responses/SlowDown"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/me/likes/{post}:
-    parameters:
-      - $ref: "#/components/parameters/post"
-      - $ref: "#/components/parameters/user"
-      - $ref: "#/components/parameters/userQuery"
-      - $ref: "#/components/parameters/session"
-    get:
-      operationId: myLike
-      tags: [Likes]
-      summary: Get the user's like of a post
-      responses:
-        "200":
-          description: The user likes the post. There is no version if only the session knows the like.
-          headers:
-            Likewise-Session:
-              $ref: "#/components/headers/Session"
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/MyLike"
-        "401":
-          $ref: "#/components/responses/Unauthorized"
-        "404":
-          description: The user does not like the post.
-          headers:
-            Likewise-Session:
-              $ref: "#/components/headers/Session"
-          content:
-            application/problem+json:
-              schema:
-                $ref: "#/components/schemas/Problem"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "429":
-          $ref: "#/components/responses/SlowDown"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-    put:
-      operationId: putLike
-      tags: [Likes]
-      summary: Create the user's like of a post
-      description: Equivalent to `POST /v1/posts/{post}/likes`.
-      parameters:
-        - $ref: "#/components/parameters/tapAge"
-        - $ref: "#/components/parameters/tapTime"
-        - $ref: "#/components/parameters/tapBefore"
-        - $ref: "#/components/parameters/idempotencyKey"
-      requestBody:
-        required: false
-        content:
-          application/json:
-            schema:
-              $ref: "#/components/schemas/Reacting"
-      responses:
-        "201":
-          $ref: "#/components/responses/Tap"
-        "200":
-          $ref: "#/components/responses/Tap"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Filtered"
-        "409":
-          $ref: "#/components/responses/TapRejected"
-        "422":
-          $ref: "#/components/responses/Problem"
-        "401":
-          $ref: "#/components/responses/Unauthorized"
-        "429":
-          $ref: "#/components/responses/SlowDown"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-    delete:
-      operationId: deleteLike
-      tags: [Likes]
-      summary: Delete the user's like of a post
-      description: Equivalent to `DELETE /v1/posts/{post}/likes`.
-      parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
         - $ref: "#/components/parameters/tapBefore"
@@ -6625,42 +6524,6 @@ components:
             $ref: "#/components/schemas/LikedPost"
         next_cursor:
           $ref: "#/components/schemas/NextCursor"
-    MyLike:
-      type: object
-      required: [post, user, liked]
-      if:
-        required: [hidden]
-      then:
-        not:
-          required: [count]
-      else:
-        if:
-          required: [unavailable]
-        else:
-          required: [count, display, approx]
-      properties:
-        post:
-          type: string
-        user:
-          type: string
-        liked:
-          type: boolean
-          not: {const: false}
-        count:
-          type: integer
-          minimum: 0
-        display:
-          type: string
-        approx:
-          type: boolean
-        hidden:
-          $ref: "#/components/schemas/Hidden"
-        unavailable:
-          $ref: "#/components/schemas/Unavailable"
-        version:
-          type: string
-          pattern: '^[0-9a-f]{16}@.+$'
-          examples: [330c0a3fa9a6b800@us/us-1/hondjchokn160nh0pb2ljku]
     Region:
       type: object
       required: [region, http, state, never_seen]

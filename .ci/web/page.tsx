@@ -43,7 +43,7 @@ async function shopAndSignIn() {
   await shows('♥ 1');
 
   // A like from the account's other device, which only the socket reports.
-  await fetch(`${node}/v1/me/likes/teapot`, { method: 'DELETE', headers: { Authorization: `Bearer ${token}` } });
+  await fetch(`${node}/v1/posts/teapot/likes`, { method: 'DELETE', headers: { Authorization: `Bearer ${token}` } });
   await shows('♡ 0');
   await pause(350); // a tap within 300 ms was meant for the heart as it was before
   button().click();

@@ -79,7 +79,7 @@ like_in_both_cells() {
         signed=$(printf '{"alg":"HS256"}' | base64url)
         signed+=.$(printf '{"sub":"%s","exp":%d}' "$user" $(($(date +%s) + 3600)) | base64url)
         signed+=.$(printf %s "$signed" | openssl dgst -sha256 -binary -hmac "$(cat "$2")" | base64url)
-        soon curl -fsS -m 10 -X PUT -H "Authorization: Bearer $signed" "$1/v1/me/likes/p"
+        soon curl -fsS -m 10 -X POST -H "Authorization: Bearer $signed" "$1/v1/posts/p/likes"
     done
 }
 

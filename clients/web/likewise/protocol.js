@@ -44,6 +44,9 @@ export function validatePostId(id) {
   return bytes > 0 && bytes <= 128 ? null : `post: ${bytes} bytes of UTF-8 (expected: 1 to 128)`;
 }
 
+/** Returns whether proxies or browsers would alter this id in a URL path, so that a request would miss the post. */
+export const isUnsafeInPath = (id) => /[/\\%;]|^\.\.?$/.test(id);
+
 /** Returns the request options that send a value as a JSON body. */
 export const jsonBody = (value) => ({ headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(value) });
 

@@ -1,7 +1,7 @@
 // The read path: looks up the user's likes in batches, and polls the counts that no socket pushes.
 
 import { backoff } from './options.js';
-import { inBatches, isCount, isObject, jsonBody } from './protocol.js';
+import { inBatches, isCount, isObject, isUnsafeInPath, jsonBody } from './protocol.js';
 
 const POLL_GAP_MS = 250; // the minimum time between two polls, however many posts there are
 const QUERY_CHARS_MAX = 4_000; // the total length of the post ids in one request
@@ -9,9 +9,6 @@ const BATCH_MAX = 200; // posts in one request
 const SMALL_BATCH_MAX = 50; // with comments or likers
 const FOLLOWS_MAX = 500;
 const SIGNING_KEY_RETRIES = 30; // lookups while a node lacks the token's signing key; about as long as a tap waits
-
-/** Returns whether proxies or browsers would alter this id in a URL path, so that a request would miss the post. */
-const isUnsafeInPath = (id) => /[/\\%;]|^\.\.?$/.test(id);
 
 /** Returns the `with` parameter that requests the extras of these posts, or '' if they have none. */
 function extrasParameter(posts, separator, more = []) {

@@ -1,10 +1,16 @@
 // Sends requests to the selected region with the user's identity: an account token, a visitor token or a user id.
 
 import { backoff, readStored, userKey, withTimeout, writeStored } from './options.js';
-import { isLike, isObject, isProblem, isTransient, jsonBody, sanitizeDelay } from './protocol.js';
+import { isLike, isObject, isProblem, isTransient, isUnsafeInPath, jsonBody, sanitizeDelay } from './protocol.js';
 import { Visitor } from './visitor.js';
 
 const CLOCK_JUMP_MS = 1_000; // a larger difference means that the clock was set or that the machine slept
+
+/** Returns the path at which a post is liked and unliked. */
+function likePath(id) {
+  const encoded = encodeURIComponent(id);
+  return isUnsafeInPath(id) ? `/v1/me/likes?post=${encoded}` : `/v1/posts/${encoded}/likes`;
+}
 
 /**
  * Manages the token, the session and the visitor, and attaches them to requests. A request resolves to a response
@@ -202,10 +208,10 @@ export class Transport {
     // A retry preserves the time at which the user tapped.
     if (tap.attempts > 0) headers['Likewise-Tap-Age'] = `${Math.max(0, Math.round(this.#options.now() - tap.at))}`;
     if (tap.time) headers['Likewise-Tap-Before'] = `${tap.time}`;
-    // The id goes into the query, because a proxy may decode a slash in the path.
-    const path = tap.path ?? `/v1/me/likes?post=${encodeURIComponent(postId)}`;
+    // Only the tap of a comment or a relation has a path of its own.
+    const [add, path] = tap.path ? ['PUT', tap.path] : ['POST', likePath(postId)];
     const init = { ...json, headers, keepalive: true, isValid: tap.isValid ?? isLike, isTap: true };
-    const pending = this.request(tap.liked ? 'PUT' : 'DELETE', path, init);
+    const pending = this.request(tap.liked ? add : 'DELETE', path, init);
     if (this.#activeVisitorToken) {
       if (postId !== null) this.#visitor.recordTap(postId);
       this.#visitorTaps.add(pending);

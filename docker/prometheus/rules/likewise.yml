@@ -472,112 +472,112 @@ groups:
       - record: likewise:taps:increase5m
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[5m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE"}[5m]))
       - record: likewise:tap_errors:increase5m
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[5m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status=~"5.."}[5m]))
       - record: likewise:slow_taps:increase5m
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[5m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[5m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[5m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[5m]))
       - record: likewise:taps:increase30m
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[30m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE"}[30m]))
       - record: likewise:tap_errors:increase30m
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[30m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status=~"5.."}[30m]))
       - record: likewise:slow_taps:increase30m
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[30m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[30m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[30m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[30m]))
       - record: likewise:taps:increase1h
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[1h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE"}[1h]))
       - record: likewise:tap_errors:increase1h
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[1h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status=~"5.."}[1h]))
       - record: likewise:slow_taps:increase1h
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[1h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[1h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[1h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[1h]))
       - record: likewise:taps:increase6h
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE"}[6h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE"}[6h]))
       - record: likewise:tap_errors:increase6h
         labels:
           slo: taps
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status=~"5.."}[6h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status=~"5.."}[6h]))
       - record: likewise:slow_taps:increase6h
         labels:
           slo: taps
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45].."}[6h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes|/v1/me/likes/{post}",method=~"POST|PUT|DELETE",status!~"[45]..",le="0.1"}[6h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[6h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[6h]))
       - record: likewise:reads:increase5m
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[5m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD"}[5m]))
       - record: likewise:read_errors:increase5m
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[5m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[5m]))
       - record: likewise:slow_reads:increase5m
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[5m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[5m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[5m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[5m]))
       - record: likewise:reads:increase30m
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[30m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD"}[30m]))
       - record: likewise:read_errors:increase30m
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[30m]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[30m]))
       - record: likewise:slow_reads:increase30m
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[30m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[30m]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[30m]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[30m]))
       - record: likewise:reads:increase1h
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[1h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD"}[1h]))
       - record: likewise:read_errors:increase1h
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[1h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[1h]))
       - record: likewise:slow_reads:increase1h
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[1h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[1h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[1h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[1h]))
       - record: likewise:reads:increase6h
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD"}[6h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD"}[6h]))
       - record: likewise:read_errors:increase6h
         labels:
           slo: reads
-        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[6h]))
+        expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[6h]))
       - record: likewise:slow_reads:increase6h
         labels:
           slo: reads
         expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[6h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/me/likes/{post}|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[6h]))
+          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[6h]))
+          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[6h]))

@@ -111,7 +111,7 @@ export class Net {
     }
     const id = path === '/v1/me/likes' ? new URLSearchParams(search).get('post') : decodeURIComponent(path.split('/')[3]);
     if (method === 'GET') return response(200, { post: id, ...this.#count(id) }, { ETag: 'W/"1"' });
-    const liked = method === 'PUT';
+    const liked = method === 'POST';
     const changed = this.liked.has(id) !== liked;
     if (changed) this.counts[id] = (this.counts[id] ?? 0) + (liked ? 1 : -1);
     if (liked) this.liked.add(id);
@@ -129,8 +129,9 @@ export class Net {
   }
 }
 
-export const isTap = ({ method, path }) => method !== 'GET' && path === '/v1/me/likes';
-export const isPoll = ({ method, path }) => method === 'GET' && /^\/v1\/posts\/[^/]+\/likes$/.test(path);
+const isLikesOfPost = (path) => /^\/v1\/posts\/[^/]+\/likes$/.test(path);
+export const isTap = ({ method, path }) => method !== 'GET' && (isLikesOfPost(path) || path === '/v1/me/likes');
+export const isPoll = ({ method, path }) => method === 'GET' && isLikesOfPost(path);
 export const isRead = ({ path }) => path === '/v1/likes' || path === '/v1/likes:lookup';
 
 /** Returns a fake WebSocket class, and the list of its instances in order of creation. */

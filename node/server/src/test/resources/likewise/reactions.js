@@ -42,7 +42,7 @@ export const tests = {
     pick('😂');
     equal(shown(), '👍2 😂1*');
     await clock.advance(2_000);
-    equal(net.taps.map(({ method, body }) => method + body), ['PUT{"reaction":"😂"}', 'PUT{"reaction":"😂"}']);
+    equal(net.taps.map(({ method, body }) => method + body), ['POST{"reaction":"😂"}', 'POST{"reaction":"😂"}']);
     equal(net.taps[1].headers['Idempotency-Key'], net.taps[0].headers['Idempotency-Key']);
     equal(shown(), '👍3 😂1*');
   },

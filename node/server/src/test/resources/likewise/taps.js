@@ -23,7 +23,7 @@ export const tests = {
     await clock.advance(DEBOUNCE - 1);
     equal(net.taps.length, 0, 'taps before the debounce is over');
     await clock.advance(1);
-    equal(net.taps.map(({ method, path, search }) => `${method} ${path}${search}`), ['PUT /v1/me/likes?post=p']);
+    equal(net.taps.map(({ method, path, search }) => `${method} ${path}${search}`), ['POST /v1/posts/p/likes']);
     equal(client.state('p').pending, false, 'pending');
     equal(client.state('p').count, 8, 'count');
   },
@@ -38,7 +38,7 @@ export const tests = {
         await clock.advance(1);
       }
       await clock.advance(1_000);
-      equal(net.taps.map(({ search, at }) => [search, at - start]), [['?post=a', wait], ['?post=b', wait + 1], ['?post=c', wait + 2]]);
+      equal(net.taps.map(({ path, at }) => [path.split('/')[3], at - start]), [['a', wait], ['b', wait + 1], ['c', wait + 2]]);
     }
   },
 
@@ -92,7 +92,7 @@ export const tests = {
       await clock.advance(DEBOUNCE - 1);
     }
     await clock.advance(1);
-    equal(net.taps.map(({ method }) => method), ['PUT']);
+    equal(net.taps.map(({ method }) => method), ['POST']);
     equal(client.state('p').liked, true, 'liked');
   },
 
@@ -220,7 +220,7 @@ export const tests = {
     equal(net.taps.length, 1, 'taps at once');
     reply(response(201, { liked: true, changed: true, count: 8 }));
     await clock.advance(0);
-    equal(net.taps.map(({ method }) => method), ['PUT', 'DELETE']);
+    equal(net.taps.map(({ method }) => method), ['POST', 'DELETE']);
     equal(client.state('p').liked, false, 'liked');
   },
 
@@ -231,7 +231,7 @@ export const tests = {
     await clock.advance(DEBOUNCE);
     client.unlike('p');
     await clock.advance(DEBOUNCE);
-    equal(net.taps.map(({ method }) => method), ['PUT', 'DELETE']);
+    equal(net.taps.map(({ method }) => method), ['POST', 'DELETE']);
   },
 
   async queuedTapIsNotOlderThanPrecedingResponse() {
@@ -374,12 +374,22 @@ export const tests = {
     equal(net.taps[3].headers['Likewise-Tap-Before'], undefined, 'tap time once the clock offset is unknown');
   },
 
+  async postIsInThePathUnlessAProxyMayAlterIt() {
+    const { clock, net, client } = await reading();
+    for (const id of ['a.b, é?', 'a/b', '..']) client.like(id);
+    await clock.advance(DEBOUNCE);
+    equal(net.taps.map(({ method, path, search }) => `${method} ${path}${search}`), [
+      'POST /v1/posts/a.b%2C%20%C3%A9%3F/likes',
+      'POST /v1/me/likes?post=a%2Fb',
+      'POST /v1/me/likes?post=..',
+    ]);
+  },
+
   async userIdIsSentAsUtf8() {
     const { clock, net, client } = await reading({ user: 'zoë' });
-    client.like('a/b');
+    client.like('p');
     await clock.advance(DEBOUNCE);
-    const [{ path, search, headers }] = net.taps;
-    equal([path, search], ['/v1/me/likes', '?post=a%2Fb'], 'nothing in the path that a proxy might decode');
+    const [{ headers }] = net.taps;
     equal([...headers['X-User-Id']].map((char) => char.charCodeAt(0)), [...new TextEncoder().encode('zoë')], 'bytes of the header');
   },
 
@@ -433,7 +443,7 @@ export const tests = {
     await clock.advance(1_000);
     other.toggle('p');
     await clock.advance(DEBOUNCE + 100);
-    equal([net.taps.at(-1).method, client.state('p').liked], ['PUT', true], 'a tap on an empty heart is a like, in all windows');
+    equal([net.taps.at(-1).method, client.state('p').liked], ['POST', true], 'a tap on an empty heart is a like, in all windows');
   },
 
   async readBeforeTapInAnotherWindowIsStale() {

@@ -262,13 +262,13 @@ export const tests = {
     token = 'account';
     all.client.unlike('p');
     await all.clock.advance(1_000);
-    equal(order(), ['PUT v1']);
+    equal(order(), ['POST v1']);
     tap.release();
     await all.clock.advance(1_000);
-    equal(order(), ['PUT v1', 'POST account']);
+    equal(order(), ['POST v1', 'POST account']);
     adoption.release();
     await all.clock.advance(1_000);
-    equal(order(), ['PUT v1', 'POST account', 'DELETE account']);
+    equal(order(), ['POST v1', 'POST account', 'DELETE account']);
   },
 
   async failedAdoptionIsRetriedWithoutBlockingTaps() {

@@ -274,11 +274,11 @@ class TapCommandTest {
 
     @Test
     void aUserThatNoHeaderCanCarryGoesIntoTheQuery() {
-        CommandRun.of("like", "p/1,é", "--user", "ü 1", "--url", us.url());
+        CommandRun.of("like", "p 1,é", "--user", "ü 1", "--url", us.url());
 
-        assertThat(us.onlyRequest().path()).isEqualTo("/v1/posts/p%2F1%2C%C3%A9/likes");
+        assertThat(us.onlyRequest().path()).isEqualTo("/v1/posts/p%201%2C%C3%A9/likes");
         assertThat(us.onlyRequest().query()).isEqualTo("user=%C3%BC%201");
-        assertThat(us.likes().isLiked("ü 1", "p/1,é")).isTrue();
+        assertThat(us.likes().isLiked("ü 1", "p 1,é")).isTrue();
 
         // A node treats a question mark as a character that the client could not send.
         CommandRun.of("like", "p", "--user", "u?", "--url", us.url());

@@ -80,10 +80,10 @@ class UserExportTest {
             Node node = forum.node();
             String visitor = Relation.VISITOR_PREFIX + "a".repeat(22);
             Relation mutes = Relation.named("mutes", Relation.IdType.USER);
-            forum.call("ann", "PUT /v1/me/likes/p1", "{\"reaction\":\"love\"}");
-            forum.call("ann", "PUT /v1/me/likes/p2");
-            forum.call("ann", "DELETE /v1/me/likes/p2");
-            forum.call("anna", "PUT /v1/me/likes/p1");
+            forum.call("ann", "POST /v1/posts/p1/likes", "{\"reaction\":\"love\"}");
+            forum.call("ann", "POST /v1/posts/p2/likes");
+            forum.call("ann", "DELETE /v1/posts/p2/likes");
+            forum.call("anna", "POST /v1/posts/p1/likes");
             String own = forum.comment("ann", "p1", "schön", "");
             String other = forum.comment("bob", "p1", "by another user", "");
             String reply = forum.comment("ann", "p1", "a reply", other);

@@ -279,8 +279,8 @@ class ArbitraryIdsTest {
         void writeEverywhere() throws IOException {
             String post = "/v1/posts/" + encoded(id);
             call(id, "POST " + post + "/likes", "", new Row("", id, id));
-            call("path", "PUT /v1/me/likes/" + encoded(id), "", new Row("", id, "path"));
-            call("query", "PUT /v1/me/likes?post=" + encoded(id), "", new Row("", id, "query"));
+            call("path", "POST " + post + "/likes", "", new Row("", id, "path"));
+            call("query", "POST /v1/me/likes?post=" + encoded(id), "", new Row("", id, "query"));
             call(id, "PUT /v1/me/relations/shares/" + plain, "", new Row("relation:shares", plain, id));
             call(plain, "PUT /v1/me/relations/saves/" + encoded(id), "", new Row("relation:saves", id, plain));
             call(id, "PUT /v1/me/settings", "{\"hide_counts\":true}", new Row("hide_counts", "", id));
@@ -416,7 +416,12 @@ class ArbitraryIdsTest {
             String token = JsonObject.read(
                             Ids.utf8(send(forum.url(), "POST /v1/visitors", "").body()))
                     .text("token");
-            int status = send(forum.url(), "PUT /v1/me/likes/" + encoded(id), "", "Authorization", "Bearer " + token)
+            int status = send(
+                            forum.url(),
+                            "POST /v1/posts/" + encoded(id) + "/likes",
+                            "",
+                            "Authorization",
+                            "Bearer " + token)
                     .statusCode();
             recordExpected(status == 201, "a visitor's like");
             call(

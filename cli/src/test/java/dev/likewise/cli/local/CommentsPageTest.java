@@ -171,7 +171,7 @@ class CommentsPageTest {
 
     @Test
     void aReactionIsChosenAndChangedByTheKeyboardAlone() {
-        given("await call('bo', 'PUT', '/v1/me/likes/keys', { reaction: '❤️' })");
+        given("await call('bo', 'POST', '/v1/posts/keys/likes', { reaction: '❤️' })");
         openAs("al", "<like-button post=keys reactions></like-button>");
         awaitTexts("[part~=reaction]", "👍|❤️1");
 
@@ -186,9 +186,9 @@ class CommentsPageTest {
 
         awaitValue("call('al', 'GET', '/v1/posts/keys/likes?with=reactions').then(({ mine }) => `${mine}`)", "👍");
         awaitTexts("[part~=reaction]", "👍1|❤️1");
-        browser.script("return call('bo', 'DELETE', '/v1/me/likes/keys')");
+        browser.script("return call('bo', 'DELETE', '/v1/posts/keys/likes')");
         awaitTexts("[part~=reaction]", "👍1");
-        browser.script("return call('al', 'PUT', '/v1/me/likes/keys', { reaction: '❤️' })");
+        browser.script("return call('al', 'POST', '/v1/posts/keys/likes', { reaction: '❤️' })");
         awaitTexts("[part~=mine]", "❤️1");
     }
 
@@ -196,7 +196,7 @@ class CommentsPageTest {
     void likersAreFilteredAndPagedByKeyboard() {
         given("""
                 for (let i = 10; i < 35; i++) {
-                  await call('u' + i, 'PUT', '/v1/me/likes/listed', { reaction: i % 10 === 3 ? '❤️' : '👍' });
+                  await call('u' + i, 'POST', '/v1/posts/listed/likes', { reaction: i % 10 === 3 ? '❤️' : '👍' });
                 }""");
         openAs("al", "<title>Likers</title><main><liker-list post=listed></liker-list></main>");
         awaitTexts("[part~=filter]", "All 25|👍 22|❤️ 3");
@@ -210,7 +210,7 @@ class CommentsPageTest {
         awaitTexts("[part=liker]", "u13❤️|u23❤️|u33❤️");
         awaitValue("focused().ariaLabel + focused().ariaPressed", "❤️, 3 peopletrue");
 
-        browser.script("return call('u10', 'PUT', '/v1/me/likes/listed', { reaction: '❤️' })");
+        browser.script("return call('u10', 'POST', '/v1/posts/listed/likes', { reaction: '❤️' })");
         awaitTexts("[part=liker]", "u10❤️|u13❤️|u23❤️|u33❤️");
     }
 

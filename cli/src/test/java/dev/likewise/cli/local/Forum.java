@@ -97,7 +97,7 @@ public final class Forum implements AutoCloseable {
         return run;
     }
 
-    /** Sends a request like {@code "PUT /v1/me/likes/p"}, which must succeed. */
+    /** Sends a request like {@code "POST /v1/posts/p/likes"}, which must succeed. */
     public String call(String user, String request, String json) {
         return call(node, user, request, json);
     }
@@ -159,7 +159,7 @@ public final class Forum implements AutoCloseable {
         call("olga", "PUT /v1/me/hidden-words", "{\"words\":[\"spam\",\"böse\"]}");
         call("olga", "PUT /v1/me/blocked/troll");
         call("olga", "PUT /v1/me/restricted/rex");
-        call("ann", "PUT /v1/me/likes/talk", "{\"reaction\":\"wow\"}");
+        call("ann", "POST /v1/posts/talk/likes", "{\"reaction\":\"wow\"}");
         call("bob", "PUT /v1/me/relations/saves/talk");
         String first = comment("ann", "talk", "Ann says \"yes\",\r\n\tand \\ 😀", "");
         String reply = comment("bob", "talk", "Bob answers", first);

@@ -148,8 +148,8 @@ class MovingCommentsTest {
     @Test
     void ranksDecideBetweenAFileAndTheClusterAlsoAfterAPurge() throws IOException {
         start(config -> config.with("tap-age-limit", "0ms").with("purge-interval", "100ms"));
-        target.call("ann", "PUT /v1/me/likes/p");
-        target.call("ann", "DELETE /v1/me/likes/p");
+        target.call("ann", "POST /v1/posts/p/likes");
+        target.call("ann", "DELETE /v1/posts/p/likes");
         await().atMost(WAIT)
                 .until(() -> target.node().view().shards().stream()
                         .anyMatch(shard -> shard.tombstones().purged() > 0));

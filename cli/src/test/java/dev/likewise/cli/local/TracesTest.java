@@ -229,7 +229,7 @@ class TracesTest {
                 "gateway", BACK_END, likes -> likes.as(newUser()).likeAsync("p").join());
 
         await().untilAsserted(() -> assertThat(tree(root)).isEqualTo("""
-                likewise-gateway: PUT /v1/me/likes
+                likewise-gateway: POST /v1/posts/{post}/likes
                   likewise-gateway: forward to cell
                     likewise: serve gateway
                       likewise: commit
@@ -264,7 +264,7 @@ class TracesTest {
         SpanContext read = traced("us-1", BACK_END, likes -> likes.as(user).lookup("q"));
 
         await().untilAsserted(() -> assertThat(tree(like)).isEqualTo("""
-                likewise: PUT /v1/me/likes
+                likewise: POST /v1/posts/{post}/likes
                   likewise: forward to sibling
                     likewise: serve sibling
                       likewise: commit
@@ -335,7 +335,7 @@ class TracesTest {
 
         PROCESSES.get("late").handle().destroy();
 
-        await().untilAsserted(
-                        () -> assertThat(tree(root)).isEqualTo("likewise: PUT /v1/me/likes\n  likewise: commit\n"));
+        await().untilAsserted(() ->
+                assertThat(tree(root)).isEqualTo("likewise: POST /v1/posts/{post}/likes\n  likewise: commit\n"));
     }
 }

@@ -66,11 +66,9 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private Request request(Tap tap) {
-        Request request = Request.write(tap.liked() ? "POST" : "DELETE", "/v1/posts/{post}/likes", tap.post())
-                .as(user);
+        Request request = Request.tap(tap).as(user);
         session.ifPresent(value -> request.header("Likewise-Session", value));
-        tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
-        return request.identifying(tap);
+        return request;
     }
 
     /** Returns the count of a post, and whether the user likes it. */

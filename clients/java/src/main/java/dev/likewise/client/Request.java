@@ -25,6 +25,9 @@ final class Request {
     /** The ids that a header carries unchanged. Others go into the query, which proxies are more likely to log. */
     private static final Pattern HEADER_SAFE = Pattern.compile("[!->@-~]+");
 
+    /** The ids that a proxy may decode, split or resolve as a relative reference in a path. */
+    private static final Pattern UNSAFE_IN_PATH = Pattern.compile("[/\\\\%;]|^\\.\\.?$");
+
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final int LINES_PER_TIMEOUT = 1_000;
 
@@ -60,6 +63,16 @@ final class Request {
     /** Like {@link #read}, for a request that has an effect. Repeating it must be safe. */
     static Request write(String method, String template, String... ids) {
         return new Request(method, template, true, ids);
+    }
+
+    /** Returns the request for a like or an unlike, with the reaction, key and time that the tap has. */
+    static Request tap(Tap tap) {
+        String method = tap.liked() ? "POST" : "DELETE";
+        Request request = UNSAFE_IN_PATH.matcher(tap.post()).find()
+                ? write(method, "/v1/me/likes").query("post", tap.post())
+                : write(method, "/v1/posts/{post}/likes", tap.post());
+        tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
+        return request.identifying(tap);
     }
 
     /** Rejects only what a node would not see: an empty id changes the path, and UTF-8 has no unpaired surrogates. */

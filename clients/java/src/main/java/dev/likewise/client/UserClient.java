@@ -58,13 +58,7 @@ public final class UserClient {
 
     /** The asynchronous form of {@link #tap}. */
     public CompletableFuture<TapResult> tapAsync(Tap tap) {
-        // The id goes into the query, because a proxy may decode a slash in the path.
-        Request request = Request.write(tap.liked() ? "PUT" : "DELETE", "/v1/me/likes")
-                .as(user)
-                .query("post", tap.post())
-                .identifying(tap.completed(Tap.now()));
-        tap.reaction().ifPresent(reaction -> request.json(Map.of("reaction", reaction)));
-        return sender.send(request, TapResult::of);
+        return sender.send(Request.tap(tap.completed(Tap.now())).as(user), TapResult::of);
     }
 
     /** Returns the count of a post, and whether the user likes it. The count of an unknown post is 0. */

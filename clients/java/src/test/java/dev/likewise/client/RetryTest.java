@@ -430,7 +430,7 @@ class RetryTest {
 
         assertThatThrownBy(() -> client().as("ann").like("p"))
                 .isInstanceOf(RejectedException.class)
-                .hasMessage("PUT /v1/me/likes was rejected with 403 rejected-by-filter: the remedy")
+                .hasMessage("POST /v1/posts/{post}/likes was rejected with 403 rejected-by-filter: the remedy")
                 .hasStackTraceContaining("rejectionIsFinalAndNamesTheRemedy");
         assertThat(node.received).hasSize(1);
     }
@@ -521,7 +521,7 @@ class RetryTest {
 
         assertThat(node.received)
                 .map(Received::target)
-                .map(target -> target.split("=")[1])
+                .map(target -> target.split("/")[3])
                 .containsExactly("p1", "p3", "p2");
         assertThat(headers("Likewise-Session")).containsExactly(null, null, "s1");
         assertThat(likes.as("ann").session()).hasValue("s2");
@@ -553,6 +553,26 @@ class RetryTest {
         assertThat(likes.as("bob").session()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            p1      | /v1/posts/p1/likes
+            a.b, é? | /v1/posts/a.b%2C%20%C3%A9%3F/likes
+            a/b     | /v1/me/likes?post=a%2Fb
+            a\\b    | /v1/me/likes?post=a%5Cb
+            100%    | /v1/me/likes?post=100%25
+            a;b     | /v1/me/likes?post=a%3Bb
+            .       | /v1/me/likes?post=%2E
+            ..      | /v1/me/likes?post=%2E%2E
+            """)
+    void postIsInThePathUnlessAProxyMayAlterIt(String post, String target) {
+        UserClient ann = client().as("ann");
+
+        ann.like(post);
+        ann.unlike(post);
+
+        assertThat(node.received).map(Received::target).containsExactly(target, target);
+    }
+
     @Test
     void canceledWriteIsNotSentAndDoesNotLetTheNextOneOvertake() {
         node.play(after(release, respond(200, ACCEPTED)));
@@ -566,7 +586,7 @@ class RetryTest {
         release.complete(null);
         third.join();
 
-        assertThat(node.received).map(request -> request.target().split("=")[1]).containsExactly("p1", "p4", "p3");
+        assertThat(node.received).map(request -> request.target().split("/")[3]).containsExactly("p1", "p4", "p3");
     }
 
     @Test
@@ -641,7 +661,7 @@ class RetryTest {
                 .like("p");
 
         assertThat(meters.get("likewise.client.requests")
-                        .tag("route", "PUT /v1/me/likes")
+                        .tag("route", "POST /v1/posts/{post}/likes")
                         .timers())
                 .map(timer ->
                         timer.getId().getTag("status") + " " + timer.getId().getTag("retry"))

@@ -199,14 +199,14 @@ class CellTest {
 
         TestCells.proposeSplit(eu, "b");
 
-        assertThat(call(eu.httpAddress(), "PUT", "/v1/me/likes/p?user=" + own, "")
+        assertThat(call(eu.httpAddress(), "POST", "/v1/posts/p/likes?user=" + own, "")
                         .body())
                 .contains("\"count\":3");
         assertThat(eu.reads().elementsAfter(Subject.post("p"), "", 3))
                 .extracting(PresentElement::element)
                 .containsExactlyInAnyOrderElementsOf(users(LOWER, 3));
-        for (String method : List.of("GET", "PUT")) {
-            HttpResponse<String> rejected = call(eu.httpAddress(), method, "/v1/me/likes/p?user=" + foreign, "");
+        for (String method : List.of("GET", "POST")) {
+            HttpResponse<String> rejected = call(eu.httpAddress(), method, "/v1/posts/p/likes?user=" + foreign, "");
             assertThat(rejected.statusCode()).isEqualTo(421);
             assertThat(rejected.body()).contains("\"map_version\":2");
         }

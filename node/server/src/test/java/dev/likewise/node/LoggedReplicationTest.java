@@ -100,7 +100,7 @@ class LoggedReplicationTest {
                     .hasMessageContaining("a row of registers cannot be read");
             AuditRepairTest.audit(again);
             URI read = URI.create(
-                    "http://127.0.0.1:" + again.httpAddress().getPort() + "/v1/me/likes/" + POST + "?user=" + USER);
+                    "http://127.0.0.1:" + again.httpAddress().getPort() + "/v1/posts/" + POST + "/likes?user=" + USER);
             assertThat(HttpClient.newHttpClient()
                             .send(HttpRequest.newBuilder(read).build(), BodyHandlers.discarding())
                             .statusCode())

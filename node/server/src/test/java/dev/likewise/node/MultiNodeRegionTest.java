@@ -206,8 +206,7 @@ class MultiNodeRegionTest {
                 "/v1/likes?posts=p,a%20b",
                 "/v1/me/liked?posts=p",
                 "/v1/me/likes",
-                "/v1/me/likes/p",
-                "/v1/me/likes/other",
+                "/v1/posts/other/likes",
                 "/v1/me/likes?limit=0")) {
             assertSame(node -> send(node, "GET", path, user, "").join());
         }
@@ -228,7 +227,7 @@ class MultiNodeRegionTest {
                         .statusCode())
                 .as("handled locally instead of being forwarded")
                 .isEqualTo(200);
-        assertThat(metric(b, "likewise_forwards_total{outcome=\"responded\"}")).isEqualTo(12);
+        assertThat(metric(b, "likewise_forwards_total{outcome=\"responded\"}")).isEqualTo(11);
 
         await().until(() -> b.view().notReady().isPresent());
         assertThat(call(b, "POST", userOf(b)).statusCode())

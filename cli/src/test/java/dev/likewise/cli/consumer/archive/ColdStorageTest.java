@@ -131,9 +131,9 @@ class ColdStorageTest {
 
         us.node().faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
         // The archive gets the later tap first.
-        us.call("both", "PUT /v1/me/likes/p0", "{\"reaction\":\"wow\"}");
+        us.call("both", "POST /v1/posts/p0/likes", "{\"reaction\":\"wow\"}");
         tapWhileKilling(eu, us, eu);
-        eu.call("both", "PUT /v1/me/likes/p0");
+        eu.call("both", "POST /v1/posts/p0/likes");
         catchUp(eu);
         us.node().faults().orElseThrow().healLink("eu");
         us.ok("cluster", "wait", "--converged", "--admin", eu.admin(), "--timeout", "2m");
@@ -141,14 +141,14 @@ class ColdStorageTest {
 
         // The archive gets taps that are then lost with their disk.
         us.node().faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
-        eu.call("lost", "PUT /v1/me/likes/p0");
+        eu.call("lost", "POST /v1/posts/p0/likes");
         catchUp(eu);
         ReplicaId lost = eu.node().view().self();
         stop(eu);
         us.node().retirements().retire(lost).toCompletableFuture().get();
         tapWhileKilling(us, us);
 
-        us.call("last", "PUT /v1/me/likes/p0");
+        us.call("last", "POST /v1/posts/p0/likes");
         Process command = startCommand(us);
         try {
             awaitArchived(us);
@@ -191,11 +191,11 @@ class ColdStorageTest {
 
     private void tap(Forum region) {
         String user = "u" + random.nextInt(20);
-        String like = "/v1/me/likes/p" + random.nextInt(POSTS);
+        String like = "/v1/posts/p" + random.nextInt(POSTS) + "/likes";
         switch (random.nextInt(4)) {
             case 0 -> region.call(user, "DELETE " + like);
-            case 1 -> region.call(user, "PUT " + like, "{\"reaction\":\"wow\"}");
-            default -> region.call(user, "PUT " + like);
+            case 1 -> region.call(user, "POST " + like, "{\"reaction\":\"wow\"}");
+            default -> region.call(user, "POST " + like);
         }
     }
 
@@ -244,7 +244,7 @@ class ColdStorageTest {
             return both.get(standby.get()).metric("archive.standby") == 1;
         });
         both.get(1 - standby.get()).close();
-        us.call("last", "PUT /v1/me/likes/p0");
+        us.call("last", "POST /v1/posts/p0/likes");
 
         awaitArchived(us);
         assertThat(first).isNotEmpty();
@@ -261,13 +261,13 @@ class ColdStorageTest {
     void aNodeThatIsBehindTheArchiveMakesNoExport() throws IOException {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")).with("chaos", "true"));
         Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("drain-timeout", "20ms"));
-        eu.call("ann", "PUT /v1/me/likes/p0");
+        eu.call("ann", "POST /v1/posts/p0/likes");
         withRetries().until(() -> TestCluster.count(us.node(), "p0") == 1);
         us.node().faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
-        us.call("bob", "PUT /v1/me/likes/p0");
+        us.call("bob", "POST /v1/posts/p0/likes");
         catchUp(us);
         long export = newest().exportFirst();
-        eu.call("cy", "PUT /v1/me/likes/p0");
+        eu.call("cy", "POST /v1/posts/p0/likes");
         Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
 
         closing(new RunningArchiver(target, USUAL, tomorrow, Fault.NONE, eu));
@@ -307,12 +307,12 @@ class ColdStorageTest {
     @Test
     void aMissingOrDamagedFileStopsTheImportAndAnEarlierTimeStillWorks() throws IOException {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")));
-        us.call("ann", "PUT /v1/me/likes/p0");
+        us.call("ann", "POST /v1/posts/p0/likes");
         catchUp(us);
-        us.call("bob", "PUT /v1/me/likes/p0");
+        us.call("bob", "POST /v1/posts/p0/likes");
         catchUp(us);
         Commit withBob = newest();
-        us.call("cy", "PUT /v1/me/likes/p0");
+        us.call("cy", "POST /v1/posts/p0/likes");
         catchUp(us);
         Forum rebuilt = start(Forum.config("new", "eu", dir.resolve("eu")));
         Path bob = Path.of(place, withBob.files().get(0).name());
@@ -350,7 +350,7 @@ class ColdStorageTest {
     @Test
     void aMalformedRowInTheArchiveIsRejectedLikeALineOfAFile() {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")));
-        us.call("ann", "PUT /v1/me/likes/p0");
+        us.call("ann", "POST /v1/posts/p0/likes");
         TestCluster.write(us.node(), new RegisterKey(Subject.comments("p0"), "bob"), true)
                 .join();
         try (RunningArchiver archiver = new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, us)) {
@@ -377,9 +377,9 @@ class ColdStorageTest {
     void emptyOrRestoredClusterCannotReplaceTheArchive(boolean isRestored) throws IOException {
         NodeConfig config = Forum.config("old", "us", dir.resolve("us"));
         Forum us = start(config);
-        us.call("ann", "PUT /v1/me/likes/p0");
+        us.call("ann", "POST /v1/posts/p0/likes");
         us.ok("backup", "monday", "--to", dir.resolve("backups").toString(), "--yes");
-        us.call("bob", "PUT /v1/me/likes/p0");
+        us.call("bob", "POST /v1/posts/p0/likes");
         RunningArchiver running = closing(new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, us));
         awaitArchived(us);
         String port = "127.0.0.1:" + us.node().httpAddress().getPort();
@@ -417,7 +417,7 @@ class ColdStorageTest {
         stop(other);
         useDirectory();
         Forum returned = start(config.with("http", port));
-        returned.call("cy", "PUT /v1/me/likes/p0");
+        returned.call("cy", "POST /v1/posts/p0/likes");
         awaitArchived(returned);
         assertThat(archived(Optional.empty())).hasSize(3);
     }
@@ -425,7 +425,7 @@ class ColdStorageTest {
     @Test
     void anArchiverDeletesNothingBeforeANodeHasConfirmedTheCluster() throws IOException {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")));
-        us.call("ann", "PUT /v1/me/likes/p0");
+        us.call("ann", "POST /v1/posts/p0/likes");
         catchUp(us);
         exportAfter(us, 2);
         List<String> before = target.list("exports");
@@ -448,8 +448,8 @@ class ColdStorageTest {
                 .with("tap-age-limit", "0ms")
                 .with("purge-interval", "20ms")
                 .with("max-clock-drift", "10ms"));
-        us.call("ann", "PUT /v1/me/likes/p0");
-        us.call("bob", "PUT /v1/me/likes/p0");
+        us.call("ann", "POST /v1/posts/p0/likes");
+        us.call("bob", "POST /v1/posts/p0/likes");
         catchUp(us);
         Instant before = newest().at();
         us.ok("erase", "--user", "bob", "--yes");
@@ -492,7 +492,7 @@ class ColdStorageTest {
     @Test
     void archiverRetriesFailingStorageAndReportsItInMetrics() throws IOException {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")));
-        us.call("ann", "PUT /v1/me/likes/p0");
+        us.call("ann", "POST /v1/posts/p0/likes");
         catchUp(us);
         AtomicBoolean down = new AtomicBoolean(true);
         Set<String> tried = ConcurrentHashMap.newKeySet();
@@ -511,7 +511,7 @@ class ColdStorageTest {
 
         down.set(false);
         withRetries().until(() -> archiver.metric("archive.retention.failed") == 1);
-        us.call("bob", "PUT /v1/me/likes/p0");
+        us.call("bob", "POST /v1/posts/p0/likes");
 
         awaitArchived(us);
         assertThat(archiver.metric("archive.export.overdue.seconds")).isZero();

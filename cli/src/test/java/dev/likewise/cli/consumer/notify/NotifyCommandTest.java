@@ -155,13 +155,13 @@ class NotifyCommandTest {
                     + Files.writeString(dir.resolve("secret"), Receiver.SECRET) + " --url ";
             start(dir, options + own.url()).close();
             setAuthor(other.url(), "p1", "ann");
-            other.call("alice", "PUT /v1/me/likes/p1");
+            other.call("alice", "POST /v1/posts/p1/likes");
             try (JavaProcess notify = start(dir, options + other.url())) {
                 awaitThat(notify, () -> notify.log().contains("--data for notify"));
             }
 
             try (JavaProcess notify = start(newDir, options + other.url())) {
-                other.call("bob", "PUT /v1/me/likes/p1");
+                other.call("bob", "POST /v1/posts/p1/likes");
                 awaitThat(notify, () -> !receiver.taken.isEmpty());
             }
             assertThat(receiver.taken)

@@ -85,7 +85,7 @@ class RebuildTest {
                         .statusCode())
                 .isEqualTo(200);
         call("olga", "PUT /v1/posts/secret/settings", "{'author':'olga','hide_count':true}");
-        call("late", "PUT /v1/me/likes/secret", "");
+        call("late", "POST /v1/posts/secret/likes", "");
         deployment.eventually(() -> assertThat(export())
                 .filteredOn(line -> line.contains("erasing"))
                 .hasSize(1));
@@ -235,7 +235,7 @@ class RebuildTest {
                 "by-" + user,
                 "PUT /v1/posts/for-" + user + "/settings",
                 "{'author':'by-" + user + "','hide_count':false}");
-        call(user, "PUT /v1/me/likes/for-" + user, "");
+        call(user, "POST /v1/posts/for-" + user + "/likes", "");
         deployment.eventually(() -> assertThat(notifications()).contains(user + " liked your post"));
     }
 
@@ -259,10 +259,10 @@ class RebuildTest {
         call("olga", "DELETE /v1/me/blocked/forgiven", "");
         call("olga", "PUT /v1/me/restricted/rex", "");
         call("shy", "PUT /v1/me/settings", "{'hide_counts':true}");
-        call("ann", "PUT /v1/me/likes/talk", "");
-        call("ann", "PUT /v1/me/likes/talk", "{'reaction':'😮'}");
-        call("fickle", "PUT /v1/me/likes/talk", "");
-        call("fickle", "DELETE /v1/me/likes/talk", "");
+        call("ann", "POST /v1/posts/talk/likes", "");
+        call("ann", "POST /v1/posts/talk/likes", "{'reaction':'😮'}");
+        call("fickle", "POST /v1/posts/talk/likes", "");
+        call("fickle", "DELETE /v1/posts/talk/likes", "");
         call("bob", "PUT /v1/me/relations/saves/talk", "");
         call("bob", "PUT /v1/me/relations/follows/olga", "");
         String first = comment("ann", "Ann says \\\"yes\\\"\\n😀", "");
@@ -284,7 +284,7 @@ class RebuildTest {
                 "PUT " + comments + rude + "/status",
                 "{'status':'restricted','version':'" + Comment.versionOf("Cy is rude") + "'}");
         for (String user : List.of("erased", "erasing")) {
-            call(user, "PUT /v1/me/likes/talk", "");
+            call(user, "POST /v1/posts/talk/likes", "");
         }
         call("erased", "PUT /v1/me/relations/follows/olga", "");
         comment("cy", "Cy replies to an erased user", comment("erased", "Forget me", ""));

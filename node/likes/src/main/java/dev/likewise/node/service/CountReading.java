@@ -50,17 +50,6 @@ public record CountReading(long count, Boolean hidden) {
         }
     }
 
-    /** Returns the members that {@link #append} writes, for a response that is a record. */
-    public Record members() {
-        record Unavailable(List<String> unavailable) {}
-        record Hidden(boolean hidden) {}
-        record Shown(long count, String display, boolean approx) {}
-        if (!isAvailable(count, hidden)) {
-            return new Unavailable(List.of("count"));
-        }
-        return hidden ? new Hidden(true) : new Shown(count, Responses.display(count), Responses.isApproximate(count));
-    }
-
     /**
      * Appends the count or {@code "hidden":true}, and {@code "unavailable":[…]} if anything is. It takes the components
      * of a reading, because a page keeps them in arrays.

@@ -32,9 +32,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Handles likes and unlikes over HTTP: {@code POST} and {@code DELETE /v1/posts/{post}/likes}, and {@code PUT} and
- * {@code DELETE /v1/me/likes/{post}}. The post may also be given in the query, as {@code /v1/me/likes?post=…}, because
- * some proxies decode paths and thereby break ids that contain a slash.
+ * Handles likes and unlikes over HTTP: {@code POST} and {@code DELETE /v1/posts/{post}/likes}. For ids that a proxy
+ * would alter in a path, the same methods take the post in the query, as {@code /v1/me/likes?post=…}.
  */
 public final class TapRoute implements Route {
     private static final String PREFERENCE_APPLIED_HEADER = "Preference-Applied";

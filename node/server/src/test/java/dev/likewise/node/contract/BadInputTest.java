@@ -264,7 +264,7 @@ class BadInputTest {
             assertThat(tap.status()).as(tap.body()).isEqualTo(201);
             assertThat(TestJson.object(tap.body())).containsEntry("post", id).containsEntry("user", id);
 
-            RawClient.ReceivedResponse like = client.request("GET", "/v1/me/likes/" + raw + "?user=" + user)
+            RawClient.ReceivedResponse like = client.request("GET", "/v1/posts/" + raw + "/likes?user=" + user)
                     .response();
             assertThat(TestJson.object(like.body())).containsEntry("post", id).containsEntry("liked", true);
         }

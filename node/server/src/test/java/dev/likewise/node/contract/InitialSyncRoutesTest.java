@@ -37,7 +37,6 @@ class InitialSyncRoutesTest {
                 "/v1/likes?posts=p",
                 "/v1/me/liked?posts=p&user=u",
                 "/v1/me/likes?user=u",
-                "/v1/me/likes/p?user=u",
                 "/v1/posts/p/settings",
                 "/v1/me/settings?user=u",
                 "/v1/posts/p/comments",

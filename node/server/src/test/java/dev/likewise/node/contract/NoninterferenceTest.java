@@ -220,7 +220,7 @@ class NoninterferenceTest {
         }
 
         world.writeSecrets(Kind.ANONYMOUS);
-        List.of("gus", "hal").forEach(user -> world.write(user, "PUT", "/v1/me/likes/@open", ""));
+        List.of("gus", "hal").forEach(user -> world.write(user, "POST", "/v1/posts/@open/likes", ""));
         String last = "\"post\":\"" + world.named("@open") + "\",\"count\":6";
         Site.eventually(() -> assertThat(pushed)
                 .anyMatch(line -> line.startsWith("data:") && line.contains(last))
@@ -260,13 +260,14 @@ class NoninterferenceTest {
                         "/v1/posts/@" + post + "/settings",
                         "{\"author\":\"@OWNER\",\"hide_count\":" + post.equals("hidden") + "}");
                 // The three earliest likers of a hidden count are public.
-                List.of("ann", "bob", "cy", "fay").forEach(user -> write(user, "PUT", "/v1/me/likes/@" + post, ""));
+                List.of("ann", "bob", "cy", "fay")
+                        .forEach(user -> write(user, "POST", "/v1/posts/@" + post + "/likes", ""));
             }
             List.of("downvotes/@open", "reposts/@open", "follows/@OWNER")
                     .forEach(target -> write("fay", "PUT", "/v1/me/relations/" + target, ""));
             List.of("reposts/@open", "reposts/@other")
                     .forEach(target -> write("eve", "PUT", "/v1/me/relations/" + target, ""));
-            write("USER", "PUT", "/v1/me/likes/@hidden", "");
+            write("USER", "POST", "/v1/posts/@hidden/likes", "");
             write("OWNER", "PUT", "/v1/me/hidden-words", "{\"words\":[\"spam\"]}");
             comments.add(comment("USER", "first", 30_000));
             comments.add(comment("ann", "second", 10_000));
@@ -296,22 +297,22 @@ class NoninterferenceTest {
                 List.of("saves/@open", "mutes/@OWNER", "downvotes/@hidden").stream()
                         .filter(target -> caller != Kind.OWNER || !target.contains("hidden"))
                         .forEach(target -> write("eve", "PUT", "/v1/me/relations/" + target, ""));
-                replaceFay("/v1/me/relations/downvotes/@open");
+                replaceFay("PUT", "/v1/me/relations/downvotes/@open");
             }
             if (caller != Kind.RELATIONS_READER && caller != Kind.OWNER) {
                 write("eve", "PUT", "/v1/me/relations/reposts/@hidden", "");
             }
             if (!likeReaders.contains(caller) && caller != Kind.OWNER) {
-                write("eve", "PUT", "/v1/me/likes/@hidden", "{\"reaction\":\"😡\"}");
+                write("eve", "POST", "/v1/posts/@hidden/likes", "{\"reaction\":\"😡\"}");
             }
             if (listsNeedScope && !likeReaders.contains(caller)) {
-                replaceFay("/v1/me/likes/@open");
+                replaceFay("POST", "/v1/posts/@open/likes");
             }
             // Users may remove a follower, and the count then tells them whether there was one.
             if (listsNeedScope
                     && !EnumSet.of(Kind.OWNER, Kind.LIKES_READER, Kind.RELATIONS_READER)
                             .contains(caller)) {
-                replaceFay("/v1/me/relations/follows/@OWNER");
+                replaceFay("PUT", "/v1/me/relations/follows/@OWNER");
             }
             if (caller != Kind.MODERATOR) {
                 comment("eve", "spam", 20_000);
@@ -324,8 +325,8 @@ class NoninterferenceTest {
             write("eve", "PUT", "/v1/me/settings", "{\"hide_counts\":true}");
         }
 
-        private void replaceFay(String path) {
-            write("eve", "PUT", path, "");
+        private void replaceFay(String method, String path) {
+            write("eve", method, path, "");
             write("fay", "DELETE", path, "");
         }
 

@@ -74,7 +74,6 @@ class OpenApiTest {
             Stream.of(
                             ApiCase.of(name, "POST", "/v1/posts/{post}/likes", "/v1/posts/p/likes"),
                             ApiCase.of(name, "GET", "/v1/posts/{post}/likes", "/v1/posts/p/likes"),
-                            ApiCase.of(name, "GET", "/v1/me/likes/{post}", "/v1/me/likes/p"),
                             ApiCase.of(name, "GET", "/v1/likes", "/v1/likes?posts=p&with=relations,viewers"),
                             ApiCase.of(
                                     name, "PUT", "/v1/me/relations/{relation}/{target}", "/v1/me/relations/shares/p"),

@@ -307,15 +307,10 @@ final class ReadCases {
     }
 
     private static List<ApiCase> registers() {
-        ApiCase mine = ApiCase.of("my like", "GET", "/v1/me/likes/{post}", "/v1/me/likes/p1?user=u1");
         ApiCase register =
                 ApiCase.of("a user's like", "GET", "/v1/posts/{post}/likers/{user}", "/v1/posts/p1/likers/u1");
         ApiCase vector = ApiCase.of("a vector", "GET", "/v1/posts/{post}/vector", "/v1/posts/p1/vector");
         return List.of(
-                forUser(mine).after(NodeFixtures::liked),
-                mine.named("my like without a count").after(NodeFixtures::liked).after(NodeFixtures::hidden),
-                mine.named("my like at a node that is behind the session").with(SESSION, NodeFixtures.AHEAD),
-                mine.named("my like that does not exist").rejected(404, "not-found"),
                 register.after(NodeFixtures::liked),
                 register.named("a user's like that never existed"),
                 vector.named("a vector for a user")

@@ -90,7 +90,7 @@ class ReservedIdsTest {
                             "GET /v1/likes",
                             "GET /v1/likes/stream",
                             "GET /v1/me/liked",
-                            "PUT /v1/me/likes",
+                            "POST /v1/me/likes",
                             "POST /v1/likes:lookup",
                             "POST /v1/likes:batch",
                             "POST /v1/views",

@@ -21,10 +21,8 @@ final class TapCases {
     static Stream<ApiCase> all() {
         return Stream.of(
                         likes("POST", "/v1/posts/{post}/likes", "/v1/posts/p1/likes"),
-                        likes("PUT", "/v1/me/likes/{post}", "/v1/me/likes/p1"),
-                        likes("PUT", "/v1/me/likes", "/v1/me/likes?post=p1"),
+                        likes("POST", "/v1/me/likes", "/v1/me/likes?post=p1"),
                         unlikes("/v1/posts/{post}/likes", "/v1/posts/p1/likes"),
-                        unlikes("/v1/me/likes/{post}", "/v1/me/likes/p1"),
                         unlikes("/v1/me/likes", "/v1/me/likes?post=p1"),
                         batches())
                 .flatMap(List::stream);

@@ -41,7 +41,7 @@ public final class VisitorCases {
 
     /** {@link #VISITOR} likes a post. */
     public static void like(RunningNode running, String post) {
-        running.call("PUT", running.uri("/v1/me/likes/" + post), "", "Authorization", "Bearer " + TOKEN);
+        running.call("POST", running.uri("/v1/posts/" + post + "/likes"), "", "Authorization", "Bearer " + TOKEN);
     }
 
     public static Stream<ApiCase> all() {

@@ -118,10 +118,8 @@ class CellOutageTest {
     void responsesAboutOnePostOmitOnlyItsCount() {
         stop("b");
 
-        for (JsonNode response : List.of(
-                ofA.get("/v1/posts/cold/likes"),
-                ofA.get("/v1/me/likes/cold"),
-                ofA.json("POST", "/v1/posts/cold/likes", ""))) {
+        for (JsonNode response :
+                List.of(ofA.get("/v1/posts/cold/likes"), ofA.json("POST", "/v1/posts/cold/likes", ""))) {
             assertThat(TestJson.members(response))
                     .containsEntry("liked", true)
                     .containsEntry("unavailable", List.of("count"))
@@ -231,10 +229,8 @@ class CellOutageTest {
             assertThat(lines.filter(line -> line.startsWith("data:")).iterator().next())
                     .contains("\"post\":\"cold\"");
         }
-        for (JsonNode response :
-                List.of(ofA.json("POST", "/v1/posts/known/likes", ""), ofA.get("/v1/me/likes/known"))) {
-            assertThat(TestJson.members(response)).containsEntry("unavailable", List.of("count"));
-        }
+        assertThat(TestJson.members(ofA.json("POST", "/v1/posts/known/likes", "")))
+                .containsEntry("unavailable", List.of("count"));
     }
 
     @Test

@@ -117,8 +117,8 @@ class LikersFilterTest {
     void likersHaveTheirCurrentReactionAndArePagedByIt(boolean throughGateway) throws Exception {
         start(throughGateway);
         importLikes(6, i -> i % 2);
-        as(user(0)).ok("PUT", "/v1/me/likes/p", "{\"reaction\":\"❤️\"}");
-        as(user(3)).ok("DELETE", "/v1/me/likes/p", "");
+        as(user(0)).ok("POST", "/v1/posts/p/likes", "{\"reaction\":\"❤️\"}");
+        as(user(3)).ok("DELETE", "/v1/posts/p/likes", "");
 
         assertThat(pages("me", "limit=3")).containsExactly("u00000❤️ u00001❤️ u00002👍", "u00004👍 u00005❤️");
         assertThat(pages("me", HEART + "&limit=2")).containsExactly("u00000❤️ u00001❤️", "u00005❤️");

@@ -213,7 +213,7 @@ public class AdmissionTest {
     }
 
     private static int like(RunningNode node, String post, String address) {
-        return send(node, "ann", "PUT /v1/me/likes/" + post, "", "X-Forwarded-For", address)
+        return send(node, "ann", "POST /v1/posts/" + post + "/likes", "", "X-Forwarded-For", address)
                 .statusCode();
     }
 
@@ -291,7 +291,7 @@ public class AdmissionTest {
         try (RunningNode node = start(true, true, NewPostSettings.OFF)) {
             String forged = sessionWithLikes("bot", 2, List.of("p"));
 
-            assertThat(send(node, "bot", "PUT /v1/me/likes/p", "", "Likewise-Session", forged)
+            assertThat(send(node, "bot", "POST /v1/posts/p/likes", "", "Likewise-Session", forged)
                             .statusCode())
                     .isEqualTo(403);
         }
@@ -386,7 +386,7 @@ public class AdmissionTest {
             likeNewPosts(node, BURST, "127.0.0.1");
             for (String request : List.of(
                     "POST /v1/posts/p%/comments",
-                    "DELETE /v1/me/likes/q%",
+                    "DELETE /v1/posts/q%/likes",
                     "DELETE /v1/posts/a/comments/015b5a3c-7e21-7a40-8c55-0d1f6b2e9a1%/like")) {
                 String body = request.startsWith("POST") ? "{\"text\":\"hi\"}" : "";
                 // Uses up what this request's process has saved while the earlier requests went to another.

@@ -158,10 +158,10 @@ class DelayedTapOrderTest {
     }
 
     private void tap(int user, String action, long time) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/v1/me/likes/p" + user))
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/v1/posts/p" + user + "/likes"))
                 .header("X-User-Id", "u" + user)
                 .header("Likewise-Tap-Time", Long.toString(time))
-                .method(action.equals("like") ? "PUT" : "DELETE", HttpRequest.BodyPublishers.noBody())
+                .method(action.equals("like") ? "POST" : "DELETE", HttpRequest.BodyPublishers.noBody())
                 .build();
         assertThat(HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding())
                         .join()

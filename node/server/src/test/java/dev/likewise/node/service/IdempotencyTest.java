@@ -49,7 +49,7 @@ public class IdempotencyTest {
 
         assertReplayed(running.like("p", "u", KEY, "k1"), first);
         assertReplayed(running.like("p", "u", KEY, "\"k1\""), first);
-        assertReplayed(running.call("PUT", running.uri("/v1/me/likes/p?user=u"), "", KEY, "k1"), first);
+        assertReplayed(running.call("POST", running.uri("/v1/me/likes?post=p&user=u"), "", KEY, "k1"), first);
         assertReplayed(running.like("p", "u", KEY, "k1", "Likewise-Tap-Age", "100"), first);
     }
 

@@ -123,7 +123,6 @@ class SessionHopTest {
         assertThat(client.get(node, "/v1/me/liked?posts=" + posts).body()).isEqualTo(expected);
         String one = "p" + random.nextInt(POSTS);
         assertThat(client.get(node, "/v1/posts/" + one + "/likes").body()).contains("\"liked\":" + liked.get(one));
-        assertThat(client.get(node, "/v1/me/likes/" + one).statusCode()).isEqualTo(liked.get(one) ? 200 : 404);
     }
 
     /** This is the purpose of the tap age: the response to the like was lost, and the client has unliked since. */
@@ -159,7 +158,7 @@ class SessionHopTest {
                 cluster.awaitConverged();
                 for (Node node : List.of(us, eu)) {
                     assertThat(count(node, "p")).isZero();
-                    assertThat(client.get(node, "/v1/me/likes/p").statusCode()).isEqualTo(404);
+                    assertThat(client.get(node, "/v1/posts/p/likes").body()).contains("\"liked\":false");
                 }
                 client.clearSession();
             }

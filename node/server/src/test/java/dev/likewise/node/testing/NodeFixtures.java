@@ -82,7 +82,7 @@ public final class NodeFixtures {
 
     /** u1 reacts to, comments on and shares p1, which covers everything that a feed shows. */
     public static void discussed(RunningNode running) {
-        running.send("PUT", "/v1/me/likes/p1", "u1", "{\"reaction\":\"❤️\"}");
+        running.send("POST", "/v1/posts/p1/likes", "u1", "{\"reaction\":\"❤️\"}");
         running.send("POST", "/v1/posts/p1/comments", "u1", "{\"text\":\"Nice!\"}");
         running.send("PUT", "/v1/me/relations/shares/p1", "u1", "");
     }

@@ -1,15 +1,8 @@
 package dev.likewise.node.feature.likes;
 
-import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
-
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.likewise.crdt.LwwRegister;
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
@@ -17,7 +10,6 @@ import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.EntityTag;
-import dev.likewise.node.http.server.HttpException;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
@@ -72,13 +64,6 @@ final class CountRoutes {
     private record LookupBody(@JsonProperty(required = true) List<String> posts, Optional<List<String>> follows) {}
 
     private record Liked(Map<String, Boolean> liked) {}
-
-    private record MyLike(
-            String post,
-            String user,
-            boolean liked,
-            @JsonUnwrapped Record count,
-            @JsonInclude(NON_ABSENT) Optional<String> version) {}
 
     CountRoutes(SharedServices shared, List<PostExtra> extras) {
         this.shared = shared;
@@ -303,31 +288,6 @@ final class CountRoutes {
             }
             return Responses.forUser(new Liked(liked), user, session);
         });
-    }
-
-    /** {@code GET /v1/me/likes/{post}}: the user's like of one post, or 404 if there is none. */
-    void myLike(Request request, Responder responder) {
-        String post = request.pathId("post");
-        String user = services.credentials().requireUser(request);
-        Session session = SessionToken.of(request, user);
-        shared.reader().respondCold(responder, reader -> readMyLike(reader, post, user, session));
-    }
-
-    private static Response readMyLike(RegisterReader reader, String post, String user, Session session) {
-        RegisterKey key = RegisterKey.like(post, user);
-        LwwRegister register = reader.register(key);
-        SessionOverlay like = SessionOverlay.of(register, session.tapOn(post));
-        if (!like.liked()) {
-            throw new HttpException(ErrorCode.NOT_FOUND, "the user does not like this post")
-                    .withHeader(Responses.SESSION, SessionToken.encode(user, session));
-        }
-        CountReading count =
-                CountReading.of(CountReading.count(reader, key.subject(), like), reader, key.subject(), user);
-        // A like that exists only in the session has no version on this node yet.
-        Optional<String> version = like.bySession()
-                ? Optional.empty()
-                : Optional.of(register.stamp().toString());
-        return Responses.forUser(new MyLike(post, user, true, count.members(), version), user, session);
     }
 
     private static JsonBytes appendMemberName(JsonBytes json, List<String> names, int index) {

@@ -16,8 +16,8 @@ public record ErrorBudget(
     public static final List<ErrorBudget> ALL = List.of(
             new ErrorBudget(
                     "taps",
-                    List.of("/v1/posts/{post}/likes", "/v1/me/likes", "/v1/me/likes/{post}"),
-                    List.of("POST", "PUT", "DELETE"),
+                    List.of("/v1/posts/{post}/likes", "/v1/me/likes"),
+                    List.of("POST", "DELETE"),
                     Duration.ofMillis(100),
                     0.001),
             new ErrorBudget(
@@ -27,7 +27,6 @@ public record ErrorBudget(
                             "/v1/likes",
                             "/v1/me/liked",
                             "/v1/me/likes",
-                            "/v1/me/likes/{post}",
                             "/v1/posts/{post}/likers"),
                     List.of("GET", "HEAD"),
                     Duration.ofMillis(50),

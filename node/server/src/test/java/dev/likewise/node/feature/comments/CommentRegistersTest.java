@@ -64,11 +64,11 @@ class CommentRegistersTest {
 
             comment(us, "seen", "ann", "{'text':'hello'}");
             assertThat(rich.next().get("comment_count").asInt()).isOne();
-            send(us, "PUT", "/v1/me/likes/seen", "ann", "{}");
+            send(us, "POST", "/v1/posts/seen/likes", "ann", "{}");
             assertThat(rich.next().get("reactions")).isEqualTo(json("{\"👍\":1}"));
             assertThat(plain.next())
                     .isEqualTo(json("{\"post\":\"seen\",\"count\":1,\"display\":\"1\",\"approx\":false}"));
-            send(us, "PUT", "/v1/me/likes/seen", "ann", "{'reaction':'❤️'}");
+            send(us, "POST", "/v1/posts/seen/likes", "ann", "{'reaction':'❤️'}");
             assertThat(rich.next().get("reactions")).isEqualTo(json("{\"❤️\":1}"));
 
             send(us, "PUT", "/v1/posts/seen/settings", "ann", "{'author':'ann','hide_count':true}");

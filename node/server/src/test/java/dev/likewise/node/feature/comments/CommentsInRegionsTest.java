@@ -180,7 +180,7 @@ class CommentsInRegionsTest {
     @Test
     void sessionCarriesOwnReactionAndDeletionAcrossPartition() {
         String old = site.as(us, "alice").comment(post, "old");
-        site.as(us, "alice").call("PUT", "/v1/me/likes/" + post).is(201);
+        site.as(us, "alice").call("POST", "/v1/posts/" + post + "/likes").is(201);
 
         duringPartition(() -> {
             UserClient here = site.as(us, "alice");
@@ -192,7 +192,8 @@ class CommentsInRegionsTest {
                     Map.of("text", "new"),
                     header,
                     here.delete(post, old).session());
-            String session = here.call("PUT", "/v1/me/likes/" + post, Map.of("reaction", "😂"), header, added.session())
+            String session = here.call(
+                            "POST", "/v1/posts/" + post + "/likes", Map.of("reaction", "😂"), header, added.session())
                     .session();
 
             assertThat(textsIn(there.get(comments(post), header, session))).isEmpty();
@@ -204,7 +205,7 @@ class CommentsInRegionsTest {
                             .toString())
                     .isEqualTo("{\"😂\":1}");
             // A plain like keeps the reaction, although in this region it exists only in the session.
-            assertThat(there.call("PUT", "/v1/me/likes/" + post, Map.of(), header, session)
+            assertThat(there.call("POST", "/v1/posts/" + post + "/likes", Map.of(), header, session)
                             .is(200)
                             .get("mine")
                             .toString())
@@ -217,13 +218,13 @@ class CommentsInRegionsTest {
         duringPartition(() -> IntStream.range(0, 12).forEach(i -> {
             // Half of the users have the region's other node as their home node.
             JsonNode response = site.as(us, "u" + i)
-                    .call("PUT", "/v1/me/likes/" + post, Map.of("reaction", "❤️"))
+                    .call("POST", "/v1/posts/" + post + "/likes", Map.of("reaction", "❤️"))
                     .is(201);
             assertThat(response.get("mine").toString()).isEqualTo("[\"❤️\"]");
             assertThat(response.at("/reactions/❤️").asLong()).isPositive();
             if (i % 3 == 0) {
                 site.as(eu, "u" + i)
-                        .call("PUT", "/v1/me/likes/" + post, Map.of("reaction", "😮"))
+                        .call("POST", "/v1/posts/" + post + "/likes", Map.of("reaction", "😮"))
                         .is(201);
             }
         }));

@@ -123,7 +123,7 @@ class FilterHookTest {
         String[] headers = {"X-Forwarded-For", "198.51.100.1, 2001:db8::7", "User-Agent", "Bot/" + "x".repeat(600)};
 
         alice.call("POST", comments(post), Map.of("text", "fine"), headers).is(201);
-        alice.call("PUT", "/v1/me/likes/" + post, Map.of(), headers).is(201);
+        alice.call("POST", "/v1/posts/" + post + "/likes", Map.of(), headers).is(201);
 
         assertThat(HOOK_REQUESTS)
                 .filteredOn(hookRequest -> hookRequest.contains(post))
@@ -150,22 +150,22 @@ class FilterHookTest {
 
     @Test
     void filterChecksLikesButNotUnlikes() {
-        alice.call("PUT", "/v1/me/likes/" + post).is(201);
-        alice.call("PUT", "/v1/me/likes/reject").isProblem(403, "rejected-by-filter");
-        alice.call("PUT", "/v1/me/likes/hold").isProblem(403, "held-by-filter");
-        alice.call("DELETE", "/v1/me/likes/reject").is(200);
+        alice.call("POST", "/v1/posts/" + post + "/likes").is(201);
+        alice.call("POST", "/v1/posts/reject/likes").isProblem(403, "rejected-by-filter");
+        alice.call("POST", "/v1/posts/hold/likes").isProblem(403, "held-by-filter");
+        alice.call("DELETE", "/v1/posts/reject/likes").is(200);
         assertThat(alice.get("/v1/posts/hold/likes").get("count").asLong()).isZero();
     }
 
     @Test
     void unlikeDoesNotOvertakeLikeWaitingForFilter() {
-        String path = "/v1/me/likes/hang-" + post;
-        CompletableFuture<Response> like = alice.send("PUT", path, Map.of());
+        String path = "/v1/posts/hang-" + post + "/likes";
+        CompletableFuture<Response> like = alice.send("POST", path, Map.of());
         eventually(() -> assertThat(HOOK_REQUESTS).anyMatch(hookRequest -> hookRequest.contains("hang-" + post)));
 
         alice.call("DELETE", path).is(200);
         like.join().is(201);
-        alice.call("GET", path).is(404);
+        assertThat(alice.get(path).get("liked").asBoolean()).isFalse();
     }
 
     @Test

@@ -369,7 +369,7 @@ class ModerationTest extends SingleNodeFixture {
                             .tryComment("p", "4")
                             .isProblem(429, "too-many-requests"));
             assertThat(sent).hasValueBetween(24, 50);
-            strict.as(limited, "a").call("PUT", "/v1/me/likes/p").is(201);
+            strict.as(limited, "a").call("POST", "/v1/posts/p/likes").is(201);
         }
     }
 

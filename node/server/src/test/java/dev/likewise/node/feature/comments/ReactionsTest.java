@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests reactions on one node. */
 class ReactionsTest extends SingleNodeFixture {
     private Response react(UserClient person, String reaction) {
-        return person.call("PUT", "/v1/me/likes/" + post, Map.of("reaction", reaction));
+        return person.call("POST", "/v1/posts/" + post + "/likes", Map.of("reaction", reaction));
     }
 
     private JsonNode read(UserClient person) {
@@ -20,7 +20,7 @@ class ReactionsTest extends SingleNodeFixture {
 
     @Test
     void changingReactionKeepsTotalCount() {
-        assertThat(bob.call("PUT", "/v1/me/likes/" + post).is(201).has("reactions"))
+        assertThat(bob.call("POST", "/v1/posts/" + post + "/likes").is(201).has("reactions"))
                 .isFalse();
         react(alice, "👍").is(201);
 
@@ -29,9 +29,12 @@ class ReactionsTest extends SingleNodeFixture {
         assertThat(changed.get("count").asLong()).isEqualTo(2);
         assertThat(changed.get("reactions").toString()).isEqualTo("{\"👍\":1,\"❤️\":1}");
         assertThat(react(alice, "❤️").is(200).get("changed").asBoolean()).isFalse();
-        assertThat(alice.call("PUT", "/v1/me/likes/" + post).is(200).get("mine").toString())
+        assertThat(alice.call("POST", "/v1/posts/" + post + "/likes")
+                        .is(200)
+                        .get("mine")
+                        .toString())
                 .isEqualTo("[\"❤️\"]");
-        assertThat(alice.call("DELETE", "/v1/me/likes/" + post)
+        assertThat(alice.call("DELETE", "/v1/posts/" + post + "/likes")
                         .is(200)
                         .get("reactions")
                         .toString())
@@ -42,19 +45,20 @@ class ReactionsTest extends SingleNodeFixture {
     @Test
     void unknownReactionAndReactionInUnlikeAreRejected() {
         react(alice, "🦆").isProblem(400, "bad-request");
-        alice.call("DELETE", "/v1/me/likes/" + post, Map.of("reaction", "👍")).isProblem(400, "bad-request");
+        alice.call("DELETE", "/v1/posts/" + post + "/likes", Map.of("reaction", "👍"))
+                .isProblem(400, "bad-request");
     }
 
     @Test
     void idempotencyKeyCannotBeReusedForAnotherReaction() {
-        String path = "/v1/me/likes/" + post;
-        alice.call("PUT", path, Map.of("reaction", "😂"), "Idempotency-Key", post)
+        String path = "/v1/posts/" + post + "/likes";
+        alice.call("POST", path, Map.of("reaction", "😂"), "Idempotency-Key", post)
                 .is(201);
         react(alice, "😢").is(200);
 
-        alice.call("PUT", path, Map.of("reaction", "😂"), "Idempotency-Key", post)
+        alice.call("POST", path, Map.of("reaction", "😂"), "Idempotency-Key", post)
                 .is(201);
-        alice.call("PUT", path, Map.of("reaction", "😡"), "Idempotency-Key", post)
+        alice.call("POST", path, Map.of("reaction", "😡"), "Idempotency-Key", post)
                 .is(422);
         assertThat(read(reader).get("reactions").toString()).isEqualTo("{\"😢\":1}");
     }

@@ -153,7 +153,7 @@ class SpamTest extends SingleNodeFixture {
                     anybody.call("POST", "/v1/visitors").json().get("token").asText();
             anybody.call("PUT", comment + "/like", Map.of(), "Authorization", "Bearer " + visitor)
                     .is(201);
-            anybody.call("PUT", "/v1/me/likes/p", Map.of(), "Authorization", "Bearer " + visitor)
+            anybody.call("POST", "/v1/posts/p/likes", Map.of(), "Authorization", "Bearer " + visitor)
                     .is(201);
             open.as(other, "mod", "moderate").call("PUT", BANS + "/" + name).is(200);
 
@@ -161,7 +161,7 @@ class SpamTest extends SingleNodeFixture {
                     .is(200);
 
             assertThat(banned.get(comment).get("liked").asBoolean()).isFalse();
-            banned.call("GET", "/v1/me/likes/p").is(200);
+            assertThat(banned.get("/v1/posts/p/likes").get("liked").asBoolean()).isTrue();
         }
     }
 

@@ -59,7 +59,6 @@ public class HiddenCountsTest {
                 running.like("p", user),
                 running.like("p", user, "Idempotency-Key", "k"),
                 running.like("p", user, "Idempotency-Key", "k"),
-                running.get("/v1/me/likes/p?user=" + user),
                 running.unlike("p", user));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -181,25 +182,23 @@ public class ListsTest {
     }
 
     @Test
-    void singleLikeSupportsPutGetAndDelete() {
-        String path = "/v1/me/likes/p?user=u";
-        assertThat(running.get(path).statusCode()).isEqualTo(404);
-        HttpResponse<String> put = running.call("PUT", running.uri(path), "");
-        HttpResponse<String> again = running.call("PUT", running.uri(path), "");
-        HttpResponse<String> got = running.get(path);
-        HttpResponse<String> deleted = running.call("DELETE", running.uri(path), "");
+    void postInTheQueryIsLikedAndUnlikedLikeOneInThePath() {
+        URI uri = running.uri("/v1/me/likes?post=p&user=u");
+        String read = "/v1/posts/p/likes?user=u";
+        assertThat(TestJson.at(running.get(read).body(), "liked")).isEqualTo(false);
+        HttpResponse<String> first = running.call("POST", uri, "");
+        HttpResponse<String> again = running.call("POST", uri, "");
+        HttpResponse<String> got = running.get(read);
+        HttpResponse<String> deleted = running.call("DELETE", uri, "");
 
-        assertThat(put.statusCode()).isEqualTo(201);
+        assertThat(first.statusCode()).isEqualTo(201);
         assertThat(again.statusCode()).isEqualTo(200);
         assertThat(TestJson.at(again.body(), "changed")).isEqualTo(false);
-        assertThat(got.statusCode()).isEqualTo(200);
-        assertThat(TestJson.at(got.body(), "version")).isEqualTo(TestJson.at(again.body(), "version"));
         assertThat(TestJson.at(got.body(), "liked")).isEqualTo(true);
         assertThat(deleted.statusCode()).isEqualTo(200);
         assertThat(TestJson.at(deleted.body(), "liked")).isEqualTo(false);
-        assertThat(running.get(path).statusCode()).isEqualTo(404);
-        assertThat(running.call("DELETE", running.uri(path), "", "Prefer", "handling=strict")
-                        .statusCode())
+        assertThat(TestJson.at(running.get(read).body(), "liked")).isEqualTo(false);
+        assertThat(running.call("DELETE", uri, "", "Prefer", "handling=strict").statusCode())
                 .isEqualTo(409);
     }
 

@@ -37,8 +37,8 @@ public class LiveTapsTest {
             assertThat(ack.get("liked").asBoolean()).isTrue();
             assertThat(ack.get("changed").asBoolean()).isTrue();
             assertThat(ack.get("count").asLong()).isEqualTo(1);
-            HttpResponse<String> liked = running.get("/v1/me/likes/p", "X-User-Id", "u1");
-            assertThat(liked.statusCode()).isEqualTo(200);
+            HttpResponse<String> liked = running.get("/v1/posts/p/likes", "X-User-Id", "u1");
+            assertThat(liked.body()).contains("\"liked\":true");
             client.tap("unlike", "p", "k2");
             assertThat(client.next("ack").get("count").asLong()).isZero();
             client.tap("unlike", "p", "k3");

@@ -146,7 +146,7 @@ class VisitorsTest {
     }
 
     private static Response tap(Node node, String token, String post, boolean like) {
-        Response response = call(node, like ? "PUT" : "DELETE", "/v1/me/likes/" + post, token, Map.of());
+        Response response = call(node, like ? "POST" : "DELETE", "/v1/posts/" + post + "/likes", token, Map.of());
         assertThat(response.status()).as("%s", response.body()).isIn(200, 201);
         return response;
     }
@@ -271,12 +271,13 @@ class VisitorsTest {
         String swapped = other[0] + "." + token.split("\\.", -1)[1] + "." + other[2];
 
         for (String forged : List.of(account(id), TestTokens.longLived(id, "likes:batch"), swapped)) {
-            assertThat(call(us, "DELETE", "/v1/me/likes/mine", forged, Map.of()).status())
+            assertThat(call(us, "DELETE", "/v1/posts/mine/likes", forged, Map.of())
+                            .status())
                     .isEqualTo(401);
             assertThat(adopt(us, "thief", forged).body().get("field").asText()).isEqualTo("visitor_token");
         }
         assertThat(adopt(us, "thief", account("victim")).status()).isEqualTo(400);
-        assertThat(call(us, "DELETE", "/v1/me/likes/mine?user=" + id, "", Map.of())
+        assertThat(call(us, "DELETE", "/v1/posts/mine/likes?user=" + id, "", Map.of())
                         .status())
                 .isEqualTo(401);
         assertConvergedLikers("mine", id);
@@ -337,7 +338,7 @@ class VisitorsTest {
                         .tapOn("only")
                         .liked())
                 .isTrue();
-        assertThat(get(us, "/v1/me/likes/only", account("ada"))
+        assertThat(get(us, "/v1/posts/only/likers/ada", TestTokens.longLived("ada", "inspect"))
                         .body()
                         .get("version")
                         .asText())

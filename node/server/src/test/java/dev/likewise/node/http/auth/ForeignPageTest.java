@@ -53,8 +53,7 @@ class ForeignPageTest {
     void likeCountsOnlyFromAnAllowedPageAndALoopbackHost(String headers, int expected) {
         try (RunningNode node = start("cors-origins", "https://App.Example:443/")) {
             assertThat(status(node, LIKE, headers)).isEqualTo(expected);
-            assertThat(status(node, "GET /v1/me/likes/p?user=ann", "Host: localhost"))
-                    .isEqualTo(expected == 201 ? 200 : 404);
+            assertThat(node.get("/v1/posts/p/likes?user=ann").body()).contains("\"liked\":" + (expected == 201));
         }
     }
 

@@ -41,8 +41,8 @@ public class AmbiguousRequestTest {
             delimiter = '|',
             value = {
                 "POST|/v1/posts/p/likes|{'action':'unlike'}|use DELETE to unlike",
-                "PUT|/v1/me/likes/p|{'liked':false}|use DELETE to unlike",
-                "PUT|/v1/me/likes?post=p|{'action':'like','post':'q'}|use DELETE to unlike",
+                "POST|/v1/posts/p/likes|{'liked':false}|use DELETE to unlike",
+                "POST|/v1/me/likes?post=p|{'action':'like','post':'q'}|use DELETE to unlike",
                 "DELETE|/v1/posts/p/likes|{'action':'like'}|use POST to like"
             })
     void bodyThatContradictsTheTapIsRejected(String method, String target, String body, String hint) {
@@ -88,7 +88,7 @@ public class AmbiguousRequestTest {
 
     @Test
     void postInTheQueryMayContainAnyCharacter() {
-        assertThat(send("PUT", "/v1/me/likes?post=a%2Fb+c%2Cd", "").statusCode())
+        assertThat(send("POST", "/v1/me/likes?post=a%2Fb+c%2Cd", "").statusCode())
                 .isEqualTo(201);
         assertThat(running.node.register("a/b c,d", "a").present()).isTrue();
 

@@ -263,7 +263,7 @@ public class LoggedRequestsTest {
 
     private static void read(RunningNode running, int status) {
         assertStatus(running.get(LIKES), status);
-        assertStatus(running.get("/v1/me/likes/" + POST + WHO), status);
+        assertStatus(running.get("/v1/me/liked" + WHO + "&posts=" + POST), status);
         assertStatus(running.get("/v1/posts/" + POST + "/likers" + WHO), status);
         assertStatus(running.get("/v1/me/likes" + WHO), status);
     }

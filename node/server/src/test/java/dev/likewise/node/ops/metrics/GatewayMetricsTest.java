@@ -66,7 +66,7 @@ class GatewayMetricsTest {
 
     @Test
     void metricsReflectClientRequestsAndALostCell() throws Exception {
-        call(request("/v1/me/likes/p").header("X-User-Id", "ann").PUT(HttpRequest.BodyPublishers.noBody()));
+        call(request("/v1/posts/p/likes").header("X-User-Id", "ann").POST(HttpRequest.BodyPublishers.noBody()));
         call(request("/v1/posts/q/likes"));
         call(request("/v1/posts/q/likes"));
         try (Stream<String> events = HTTP.send(
@@ -79,7 +79,7 @@ class GatewayMetricsTest {
             awaitIn(gateway.adminAddress(), scrape -> {
                 assertThat(scrape.sum("likewise_taps_total", "outcome", "changed"))
                         .isOne();
-                assertThat(scrape.sum("likewise_http_request_duration_seconds_count", "method", "PUT"))
+                assertThat(scrape.sum("likewise_http_request_duration_seconds_count", "method", "POST"))
                         .isOne();
                 assertThat(scrape.sum("likewise_cache_requests_total", "cache", "counts", "outcome", "hit"))
                         .isPositive();

@@ -77,9 +77,9 @@ final class LikeModel {
     /** Sends one tap with an idempotency key, and returns whether the node has acknowledged it. */
     boolean tap(Node node, Random random) throws InterruptedException {
         Like like = toggle(random);
-        boolean acknowledged = send(request(node, "/v1/me/likes/" + like.post(), like.user())
+        boolean acknowledged = send(request(node, "/v1/posts/" + like.post() + "/likes", like.user())
                         .header("Idempotency-Key", new UUID(random.nextLong(), 0).toString())
-                        .method(likes.contains(like) ? "PUT" : "DELETE", HttpRequest.BodyPublishers.noBody()))
+                        .method(likes.contains(like) ? "POST" : "DELETE", HttpRequest.BodyPublishers.noBody()))
                 .isPresent();
         if (!acknowledged) {
             uncertain.add(like);

@@ -6,11 +6,11 @@ import { largestLag } from "./replication.js";
 const KEPT_SECONDS = 300;
 /** Each point averages over this time, which smooths the charts of a node with few writes. */
 const SMOOTHING_MS = 10_000;
-const LIKE_ROUTES = ["/v1/posts/{post}/likes", "/v1/me/likes", "/v1/me/likes/{post}"];
+const LIKE_ROUTES = ["/v1/posts/{post}/likes", "/v1/me/likes"];
 
 const rounded = (value) => number(Number(value.toPrecision(value < 100 ? 2 : 3)));
 const seconds = (value) => (value > 0 && value < 1 ? rounded(value * 1000) + "\u00a0ms" : rounded(value) + "\u00a0s");
-const isWrite = ({ route, method }) => LIKE_ROUTES.includes(route) && ["POST", "PUT", "DELETE"].includes(method);
+const isWrite = ({ route, method }) => LIKE_ROUTES.includes(route) && ["POST", "DELETE"].includes(method);
 
 /** The y axis reaches at least `least`, so that small fluctuations look small. */
 const TRENDS = [

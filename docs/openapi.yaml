@@ -3769,22 +3769,6 @@ paths:
           A replica id (with slashes as `%2F`), `region/node`, a node name, or a region name for all its nodes.
         schema:
           type: string
-    get:
-      operationId: faultsOnLink
-      tags: ["Admin: fault injection"]
-      security:
-        - {}
-        - adminToken: [operator]
-      summary: Get the faults of a link
-      responses:
-        "200":
-          $ref: "#/components/responses/LinkFaults"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "404":
-          $ref: "#/components/responses/Problem"
-        default:
-          $ref: "#/components/responses/Problem"
     put:
       operationId: putLinkFault
       tags: ["Admin: fault injection"]

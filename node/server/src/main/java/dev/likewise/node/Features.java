@@ -187,7 +187,7 @@ public final class Features {
                     new ProcessRoutes(services, scraper, config),
                     new StatusRoutes(services, view, cell, audits, scraper),
                     new MaintenanceRoutes(view, retirements, backups, audits),
-                    new FaultRoutes(view, faults),
+                    new FaultRoutes(faults),
                     StaticFiles.forOperators());
         }
     }

@@ -355,12 +355,11 @@ final class AdminCases {
 
     private static List<ApiCase> faults() {
         LinkFault fault = new LinkFault(LinkFault.Direction.IN, LinkFault.State.PARTITIONED, 1, 2, 0.5, 3, 4);
-        ApiCase link = ApiCase.of("a link fault", "GET", LINK, "/v1/admin/links/eu")
+        ApiCase link = ApiCase.of("a link fault", "PUT", LINK, "/v1/admin/links/eu")
                 .after(running -> running.faults.putLinkFault("eu", fault));
-        ApiCase put = link.by("PUT")
-                .sendingJson(
-                        "{\"direction\":\"out\",\"state\":\"partitioned\",\"delay_ms\":1,\"jitter_ms\":2,\"loss\":0.5,"
-                                + "\"bytes_per_second\":3,\"for_ms\":4}");
+        ApiCase put = link.sendingJson(
+                "{\"direction\":\"out\",\"state\":\"partitioned\",\"delay_ms\":1,\"jitter_ms\":2,\"loss\":0.5,"
+                        + "\"bytes_per_second\":3,\"for_ms\":4}");
         ApiCase heal = link.by("DELETE").with("Content-Type", "application/json");
         ApiCase clock = ApiCase.of("the clock fault", "GET", "/v1/admin/clock", "/v1/admin/clock");
         ApiCase disk = ApiCase.of("the disk fault", "GET", "/v1/admin/disk", "/v1/admin/disk");
@@ -369,7 +368,6 @@ final class AdminCases {
         ApiCase links = ApiCase.of("all links", "GET", "/v1/admin/links", "/v1/admin/links");
         return List.of(
                 links.after(running -> running.faults.putLinkFault("eu", fault)),
-                link,
                 put,
                 put.named("an empty fault").sendingJson("{}"),
                 heal,
@@ -381,11 +379,9 @@ final class AdminCases {
                         .sendingJson("{\"fsync_delay_ms\":5001}")
                         .rejectedFor("fsync_delay_ms"),
                 soundDisk,
-                toMars(link),
                 toMars(put),
                 toMars(heal),
                 without(links),
-                without(link),
                 without(put),
                 without(heal),
                 without(clock),

@@ -5,7 +5,6 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.JsonBody;
@@ -26,7 +25,7 @@ import java.util.TreeMap;
  *
  * @param injector present only in development and chaos modes; without it, all routes respond with 404
  */
-public record FaultRoutes(NodeView view, Optional<Faults> injector) implements Feature {
+public record FaultRoutes(Optional<Faults> injector) implements Feature {
     /** A century. A larger offset could overflow. */
     private static final long OFFSET_MILLIS_MAX = 3_155_760_000_000L;
 
@@ -34,7 +33,6 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
     public List<RouteSpec> adminRoutes() {
         return List.of(
                 RouteSpec.get("/v1/admin/links", this::links).allow(Role.OPERATOR),
-                RouteSpec.get("/v1/admin/links/{peer}", this::link).allow(Role.OPERATOR),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", this::putLink)
                         .allow(Role.ADMIN),
                 RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", this::healLink)
@@ -55,14 +53,6 @@ public record FaultRoutes(NodeView view, Optional<Faults> injector) implements F
 
     private void links(Request request, Responder responder) {
         responder.respond(Response.json(Map.of("links", new TreeMap<>(faults().linkFaults()))));
-    }
-
-    private void link(Request request, Responder responder) {
-        String peer = request.pathText("peer");
-        if (faultsOn(peer).isEmpty() && view.peers().stream().noneMatch(status -> refersTo(peer, status.replica()))) {
-            throw notFound("'" + peer + "' is not a peer of " + view.self().fullName());
-        }
-        respondLink(responder, peer);
     }
 
     private void putLink(Request request, Responder responder) {

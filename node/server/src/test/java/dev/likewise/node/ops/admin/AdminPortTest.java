@@ -227,7 +227,7 @@ class AdminPortTest {
                 "loss", 0.5,
                 "bytes_per_second", 0L,
                 "for_ms", 100L);
-        assertThat(read(path).get("faults")).isEqualTo(List.of(fault));
+        assertThat(TestJson.at(put.body(), "faults")).isEqualTo(List.of(fault));
         assertThat(read("/v1/admin/links")).isEqualTo(Map.of("links", Map.of("eu/eu-1", List.of(fault))));
 
         assertThat(TestJson.at(change("DELETE", path, "").body(), "faults")).isEqualTo(List.of());

@@ -240,17 +240,8 @@ final class AdminCases {
                 {"post":"p1","user":"u2","record_type":"comment","date_us":1500000000000000,\
                 "record_key":"015b5a3c-7e21-7a40-8c55-0d1f6b2e9a11","record_value":"{\\"text\\":\\"hi\\"}"}
                 """;
-        Consumer<RunningNode> imported = running -> {
-            try {
-                BackdatedWrites.write(
-                        running.node,
-                        DumpLine.decode(Ids.utf8(lines)).stream()
-                                .map(DumpLine::toWrite)
-                                .toList());
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        };
+        Consumer<RunningNode> imported =
+                running -> DumpLine.decode(Ids.utf8(lines)).forEach(line -> running.node.put(line.toWrite()));
         ApiCase in = ApiCase.of("an import", "POST", IMPORT, IMPORT + "?dry_run=false&dumped_us=1600000000000000")
                 .sending("application/x-ndjson", lines);
         ApiCase out = ApiCase.of("an export by an operator", "GET", EXPORT, EXPORT + "?of=everything")

@@ -2,16 +2,12 @@ package dev.likewise.node.contract;
 
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
-import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.service.SessionToken;
-import dev.likewise.node.testing.FakeNode;
 import dev.likewise.node.testing.NodeFixtures;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestNodes;
@@ -257,6 +253,10 @@ public final class CommentCases {
         return List.of(
                 like.after(written("u2", top)).gives(201),
                 like.named("a second like").after(written("u2", top)).after(liked),
+                call("a late like", "PUT", "/like")
+                        .after(written("u2", top))
+                        .after(liked)
+                        .with("Likewise-Tap-Age", "9"),
                 call("a like that keeps the reaction in the session", "PUT", "/like")
                         .with("X-User-Id", "u1")
                         .after(written("u2", top))
@@ -411,20 +411,13 @@ public final class CommentCases {
     }
 
     private List<ApiCase> changes() {
-        Stamp stamp = new Stamp(Comment.timeIn(top), FakeNode.SELF);
         Body answer = new Comment(Comment.CommentStatus.VISIBLE, "u1", "Yes.", reply, 0).body(1);
         return List.of(ApiCase.of("changes of a thread", "GET", "/v1/changes", "/v1/changes?of=everything")
                 .after(written("u2", top))
                 .after(responded("u3", top, reply))
                 .after(running -> {
-                    running.node.events.tap(
-                            0,
-                            new RegisterKey(Subject.replies(top), fresh),
-                            CountingRule.tap(LwwRegister.NEVER, 1, 1, answer, stamp.time(), stamp));
-                    running.node.events.tap(
-                            0,
-                            new RegisterKey(Subject.likesOfComment(top), "u1"),
-                            CountingRule.tap(LwwRegister.NEVER, 1, stamp.time(), stamp));
+                    running.node.put(new RegisterKey(Subject.replies(top), fresh), 1, 1, answer);
+                    running.node.put(new RegisterKey(Subject.likesOfComment(top), "u1"), 1, 0, Body.NONE);
                 }));
     }
 

@@ -2,7 +2,6 @@ package dev.likewise.node.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.testing.Http2Client;
@@ -84,8 +83,7 @@ class StatusCodesTest {
 
     private static Stream<Case> taps() {
         Consumer<RunningNode> liked = running -> running.like("p1", "u1");
-        Consumer<RunningNode> older =
-                running -> running.node.mergeRemote("p1", "u1", true, HybridTimestamp.ofMicros(1_800_000_000_000_000L));
+        Consumer<RunningNode> older = running -> running.node.mergeRemote("p1", "u1", true, running.node.now());
         return Stream.of(
                 ok("a like", 201, "POST", LIKES, "/v1/posts/p1/likes?user=u1"),
                 ok("a like with the user in a header", 201, "POST", LIKES, "/v1/posts/p1/likes", "X-User-Id", "u1"),

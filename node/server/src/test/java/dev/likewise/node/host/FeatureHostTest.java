@@ -12,6 +12,7 @@ import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryReplica;
 import dev.likewise.node.testing.TestSettings;
 import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
@@ -28,10 +29,11 @@ class FeatureHostTest {
     /** Otherwise a client that subscribes as soon as a port opens could miss a change. */
     @Test
     void featuresWatchCountsBeforeAnyPortOpens() throws IOException {
+        MemoryReplica replica = node.replicas().get(0);
         Backend backend = new Backend(
                 node,
-                node,
-                new WriteSubmitter(node, WriteErrors::overloaded),
+                replica,
+                new WriteSubmitter(replica, WriteErrors::overloaded),
                 new Supervisor(),
                 new HttpCounters(),
                 RequestObserver.NONE,

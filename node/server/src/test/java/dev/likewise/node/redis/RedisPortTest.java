@@ -50,7 +50,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Redis port over a fake node, which delays, fails or rejects writes as the test specifies. */
+/** Tests the Redis port over a node in memory, which delays, fails or rejects writes as the test specifies. */
 @Slow
 public class RedisPortTest {
     private static final String ECHOED = "$16000|" + "x".repeat(16_000);

@@ -3,7 +3,6 @@ package dev.likewise.node.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
@@ -60,7 +59,7 @@ public class IdempotencyTest {
         assertThat(first.statusCode()).isEqualTo(200);
         assertReplayed(running.like("p", "u", KEY, "k"), first);
 
-        running.node.mergeRemote("q", "u", true, HybridTimestamp.ofMicros(1_800_000_000_000_000L));
+        running.node.mergeRemote("q", "u", true, running.node.now());
         HttpResponse<String> late = running.unlike("q", "u", KEY, "late", "Likewise-Tap-Age", "9");
         assertThat(TestJson.object(late.body())).containsEntry("superseded", true);
         assertReplayed(running.unlike("q", "u", KEY, "late", "Likewise-Tap-Age", "11"), late);
@@ -190,14 +189,15 @@ public class IdempotencyTest {
 
     @Test
     void replayRecountsASpreadPost() {
-        running.node.spread = 2;
-        HttpResponse<String> first = running.like("p", "u", KEY, "k");
-        running.like("p", "u2");
-        Map<String, Object> again =
-                TestJson.object(running.like("p", "u", KEY, "k").body());
+        try (RunningNode spread = RunningNode.withSpread(2)) {
+            HttpResponse<String> first = spread.like("p", "u", KEY, "k");
+            spread.like("p", "u2");
+            Map<String, Object> again =
+                    TestJson.object(spread.like("p", "u", KEY, "k").body());
 
-        assertThat(TestJson.object(first.body())).containsEntry("count", 1L);
-        assertThat(again).containsEntry("count", 2L).containsEntry("changed", true);
+            assertThat(TestJson.object(first.body())).containsEntry("count", 1L);
+            assertThat(again).containsEntry("count", 2L).containsEntry("changed", true);
+        }
     }
 
     @ParameterizedTest

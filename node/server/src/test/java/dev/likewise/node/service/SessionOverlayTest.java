@@ -247,10 +247,15 @@ public class SessionOverlayTest {
 
     @Test
     void aSpreadPostIsCountedOverAllItsShards() {
-        far.node.spread = 2;
-        far.like("p", "u");
-        far.node.published = false;
+        try (RunningNode spread = RunningNode.withSpread(2)) {
+            spread.like("p", "u");
+            spread.node.published = false;
 
-        assertThat(TestJson.object(far.like("p", "v").body())).containsEntry("count", 2L);
+            // Enough users that each shard has some.
+            for (long count = 2; count <= 8; count++) {
+                assertThat(TestJson.object(spread.like("p", "u" + count).body()))
+                        .containsEntry("count", count);
+            }
+        }
     }
 }

@@ -24,6 +24,7 @@ public class TapTimeTest {
     @BeforeEach
     void writeNewerTap() {
         running.setTime(NOW);
+        running.node.setTime(NOW);
         running.unlike("p", "u");
     }
 

@@ -41,10 +41,11 @@ public final class LoadTarget {
                 new InetSocketAddress(loopback, Integer.parseInt(args[0])),
                 new InetSocketAddress(loopback, 0),
                 Integer.parseInt(args[1]));
-        FakeCell cell = new FakeCell(node);
+        MemoryReplica replica = node.replicas().get(0);
+        FakeCell cell = new FakeCell(replica);
         Backend backend = new Backend(
                 node,
-                node,
+                replica,
                 WriteSubmitter.inCell(new NoOpWrites(), cell),
                 new Supervisor(),
                 new HttpCounters(),
@@ -55,7 +56,7 @@ public final class LoadTarget {
                 settings,
                 backend,
                 services -> new Features.OfNode(services, node, cell)
-                        .forClients(node, node, node.events, HotPosts.NONE, Optional.empty()));
+                        .forClients(replica, node, replica, HotPosts.NONE, Optional.empty()));
         System.out.println("ready " + running.httpAddress());
         Thread.currentThread().join();
     }

@@ -6,13 +6,10 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.CounterEntry;
-import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
-import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.api.Session;
@@ -51,9 +48,9 @@ public final class NodeFixtures {
         }
     }
 
-    /** Merges a like from a region whose clock is ahead. */
+    /** Merges a like that another region has just accepted, which supersedes any tap with an age. */
     public static void likedElsewhereLater(RunningNode running) {
-        running.node.mergeRemote("p1", "u1", true, LATER);
+        running.node.mergeRemote("p1", "u1", true, running.node.now());
     }
 
     public static void likedByMany(RunningNode running) {
@@ -87,21 +84,13 @@ public final class NodeFixtures {
         running.send("PUT", "/v1/me/relations/shares/p1", "u1", "");
     }
 
-    /** Appends a reaction, a follow, a base count and a hidden comment to the log. */
+    /** Stores a reaction, a follow, a base count and a hidden comment. */
     public static void everyKindOfRegister(RunningNode running) {
-        Stamp stamp = new Stamp(LATER, FakeNode.SELF);
-        Body text = Body.of(1, new byte[] {1});
-        FakeEvents log = running.node.events;
-        log.tap(0, RegisterKey.like("p1", "u1"), CountingRule.tap(LwwRegister.NEVER, 1, 2, Body.NONE, LATER, stamp));
-        log.tap(
-                0,
-                new RegisterKey(new Subject(Relation.named("follows", Relation.IdType.USER), "u2"), "u1"),
-                CountingRule.tap(LwwRegister.NEVER, 1, LATER, stamp));
-        log.tap(0, RegisterKey.base("p1"), CountingRule.tap(LwwRegister.NEVER, 7, LATER, stamp));
-        log.tap(
-                0,
-                new RegisterKey(Subject.comments("p1"), "c"),
-                CountingRule.tap(LwwRegister.NEVER, 1, 2, text, LATER, stamp));
+        running.node.put(RegisterKey.like("p1", "u1"), 1, 2, Body.NONE);
+        running.node.put(
+                new RegisterKey(new Subject(Relation.named("follows", IdType.USER), "u2"), "u1"), 1, 0, Body.NONE);
+        running.node.put(RegisterKey.base("p1"), 7, 0, Body.NONE);
+        running.node.put(new RegisterKey(Subject.comments("p1"), "c"), 1, 2, Body.of(1, new byte[] {1}));
     }
 
     /** Stores a reaction, a follow, a follower, a report and an adopted visitor of {@code u1}. */
@@ -113,10 +102,7 @@ public final class NodeFixtures {
                         new RegisterKey(new Subject(Relation.REPORT, "c"), "u1"), new CommentReport("rude", 0).body(),
                         new RegisterKey(new Subject(Relation.ADOPTED_BY, "v"), VisitorTokens.adopterHash("v", "u1")),
                                 Body.NONE)
-                .forEach((key, body) -> running.node.events.tap(
-                        0,
-                        key,
-                        CountingRule.tap(LwwRegister.NEVER, 1, 0, body, LATER, new Stamp(LATER, FakeNode.SELF))));
+                .forEach((key, body) -> running.node.put(key, 1, 0, body));
     }
 
     public static void twoCells(RunningNode running) {
@@ -125,7 +111,7 @@ public final class NodeFixtures {
 
     /** Trims all events from the log. */
     public static void trimmed(RunningNode running) {
-        running.node.events.trimAll();
+        running.node.trimLogs();
     }
 
     public static void keyUsed(RunningNode running) {

@@ -3,16 +3,15 @@ package dev.likewise.node.testing;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Features;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.OwnCell;
-import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.api.WriteSubmitter;
-import dev.likewise.node.api.Writes;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
@@ -62,23 +61,26 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
 /**
- * Runs both servers over a fake node, on free ports. Closing the last instance fails if a buffer has leaked.
+ * Runs both servers over a {@link FakeNode}, on free ports. Closing the last instance fails if a buffer has leaked.
  *
- * <p>Under {@link ThroughGateway}, the servers are those of a real gateway, whose two cells each have one half of the
- * fake node.
+ * <p>Under {@link ThroughGateway}, the servers are those of a real gateway, whose two cells each have a replica of their
+ * own, and share the node's faults.
  */
 public final class RunningNode implements AutoCloseable {
     /** The number of running instances. Buffers cannot be attributed to one, so the last to close checks for leaks. */
     private static final AtomicInteger OPEN = new AtomicInteger();
 
-    public final FakeNode node = new FakeNode();
+    private static final CellMap TWO_CELLS =
+            CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> ClusterId.foundedBy(FakeNode.SELF));
+
+    public final FakeNode node;
     public final FakeFaults faults = new FakeFaults();
     public final FakeAudits audits = new FakeAudits();
     public final FakeRetirements retirements = new FakeRetirements();
     public final FakeBackups backups = new FakeBackups();
     public final FakeSplits splits = new FakeSplits();
     public final FakeErasures erasures = new FakeErasures();
-    public final FakeCell cell = new FakeCell(node);
+    public final FakeCell cell;
     /** The counters of the servers. */
     public final Counters counters;
 
@@ -106,17 +108,23 @@ public final class RunningNode implements AutoCloseable {
     }
 
     public RunningNode(ApiSettings settings, boolean withFaults) {
-        this(settings, withFaults, Optional.empty(), ThroughGateway.isOn(), UnaryOperator.identity());
+        this(settings, withFaults, Optional.empty(), ThroughGateway.isOn(), 1, UnaryOperator.identity());
     }
 
     /** Mounts all these nodes below its own. */
     public RunningNode(LocalServers neighbors) {
-        this(TestSettings.usual(), true, Optional.of(neighbors), ThroughGateway.isOn(), UnaryOperator.identity());
+        this(TestSettings.usual(), true, Optional.of(neighbors), ThroughGateway.isOn(), 1, UnaryOperator.identity());
     }
 
     /** Starts a gateway whose cells run the replacement of each feature, for example to imitate another version. */
     public static RunningNode gateway(UnaryOperator<Feature> replacement) {
-        return new RunningNode(TestSettings.usual(), true, Optional.empty(), true, replacement);
+        return new RunningNode(TestSettings.usual(), true, Optional.empty(), true, 1, replacement);
+    }
+
+    /** Starts a node that distributes the likes of each post over this many shards. */
+    public static RunningNode withSpread(int spread) {
+        return new RunningNode(
+                TestSettings.usual(), true, Optional.empty(), ThroughGateway.isOn(), spread, UnaryOperator.identity());
     }
 
     private RunningNode(
@@ -124,8 +132,13 @@ public final class RunningNode implements AutoCloseable {
             boolean withFaults,
             Optional<LocalServers> neighbors,
             boolean isGateway,
+            int spread,
             UnaryOperator<Feature> replacement) {
         this.replacement = replacement;
+        node = new FakeNode(
+                spread,
+                isGateway ? TWO_CELLS.cells().stream().map(CellMap.Cell::range).toList() : List.of(UserRange.ALL));
+        cell = new FakeCell(node.replicas().get(0));
         try {
             if (isGateway) {
                 gateway = Optional.of(startGateway(settings));
@@ -134,7 +147,7 @@ public final class RunningNode implements AutoCloseable {
                 ThroughGateway.running().add(this);
             } else {
                 gateway = Optional.empty();
-                http = serve(settings, node, node, cell, metrics, withFaults, neighbors);
+                http = serve(settings, node.replicas().get(0), cell, metrics, withFaults, neighbors);
             }
             counters = Counters.of(http);
             OPEN.incrementAndGet();
@@ -143,16 +156,15 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /** The tests change the fake node without the gateway's knowledge, so the gateway must not cache counts. */
+    /** The tests change the node without the gateway's knowledge, so the gateway must not cache counts. */
     private Gateway startGateway(ApiSettings settings) throws IOException {
-        CellMap map = CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> ClusterId.foundedBy(FakeNode.SELF));
         List<String> urls = new ArrayList<>();
-        for (CellMap.Cell one : map.cells()) {
-            FakeNodeRange half = new FakeNodeRange(node, one.range());
+        for (CellMap.Cell one : TWO_CELLS.cells()) {
+            MemoryReplica half = node.replicas().get(cells.size());
             FakeCell own = new FakeCell(one.name(), half);
-            own.mergeMap(map);
-            FeatureHost servers = serve(
-                    TestSettings.behindGateway(settings), half, half, own, new FakeMetrics(), false, Optional.empty());
+            own.mergeMap(TWO_CELLS);
+            FeatureHost servers =
+                    serve(TestSettings.behindGateway(settings), half, own, new FakeMetrics(), false, Optional.empty());
             cells.add(servers);
             urls.add(one.name() + "=http://127.0.0.1:" + servers.adminAddress().getPort());
         }
@@ -178,7 +190,7 @@ public final class RunningNode implements AutoCloseable {
         elapsedNanos = () -> System.nanoTime() - start;
     }
 
-    /** Stops the wall clock at this time. */
+    /** Stops the servers' wall clock at this time. */
     public void setTime(Instant now) {
         time = InstantSource.fixed(now);
     }
@@ -213,18 +225,17 @@ public final class RunningNode implements AutoCloseable {
 
     private FeatureHost serve(
             ApiSettings settings,
-            Writes taps,
-            Reads reads,
+            MemoryReplica replica,
             OwnCell own,
             FakeMetrics observed,
             boolean withFaults,
             Optional<LocalServers> neighbors)
             throws IOException {
-        NodeView view = reads == node ? node : viewOf(own);
+        NodeView view = own == cell ? node : viewOf(own);
         Backend backend = new Backend(
                 view,
-                reads,
-                WriteSubmitter.inCell(taps, own),
+                replica,
+                WriteSubmitter.inCell(replica, own),
                 new Supervisor(),
                 observed.counters,
                 observed,
@@ -233,7 +244,7 @@ public final class RunningNode implements AutoCloseable {
         return FeatureHost.start(settings, backend, services -> {
             Features.OfNode features = new Features.OfNode(services, view, own);
             HotPosts posts = observed == metrics ? metrics : HotPosts.NONE;
-            List<Feature> all = new ArrayList<>(features.forClients(node, node, node.events, posts, neighbors));
+            List<Feature> all = new ArrayList<>(features.forClients(replica, node, replica, posts, neighbors));
             all.addAll(features.forOperators(
                     audits,
                     retirements,
@@ -248,7 +259,7 @@ public final class RunningNode implements AutoCloseable {
         });
     }
 
-    /** Returns the fake node as a member of a cell. */
+    /** Returns the node as a member of a cell. */
     private NodeView viewOf(OwnCell own) {
         CellState state = new CellState(own.map(), own.name(), own.range(), own.range(), own.range());
         return (NodeView) Proxy.newProxyInstance(

@@ -74,9 +74,33 @@ final class ControlledStore implements EngineStore {
         }
     }
 
+    /** Provides an empty store, and its successors after failures. */
+    static final class Source implements EngineStore.Source {
+        private final Disk disk;
+        private EngineStore current;
+
+        Source(int shards, Disk disk) {
+            this.disk = disk;
+            current = new ControlledStore(disk, MemoryNodeStore.create(shards, disk));
+        }
+
+        @Override
+        public EngineStore current() {
+            return current;
+        }
+
+        @Override
+        public EngineStore reopen() {
+            current = disk.reopen();
+            return current;
+        }
+    }
+
+    private record UserKey(String user, IdempotencyKey key) {}
+
     private final Disk disk;
     private final MemoryNodeStore inner;
-    private final Map<IdempotencyKey, IdempotencyRecord> idempotencyRecords = new ConcurrentHashMap<>();
+    private final Map<UserKey, IdempotencyRecord> idempotencyRecords = new ConcurrentHashMap<>();
     private volatile boolean syncFailed;
 
     private ControlledStore(Disk disk, MemoryNodeStore inner) {
@@ -84,10 +108,6 @@ final class ControlledStore implements EngineStore {
         this.inner = inner;
         disk.opened.incrementAndGet();
         disk.last = this;
-    }
-
-    static ControlledStore create(int shards, Disk disk) {
-        return new ControlledStore(disk, MemoryNodeStore.create(shards, disk));
     }
 
     private ControlledStore crash() {
@@ -112,12 +132,12 @@ final class ControlledStore implements EngineStore {
     @Override
     public void commit(List<Commit> commits, List<IdempotencyRecord> responded, long wallMillis) {
         inner.commit(commits);
-        responded.forEach(idempotencyRecord -> idempotencyRecords.put(idempotencyRecord.key(), idempotencyRecord));
+        responded.forEach(record -> idempotencyRecords.put(new UserKey(record.user(), record.key()), record));
     }
 
     @Override
     public Optional<IdempotencyRecord> idempotencyRecord(String user, IdempotencyKey key) {
-        return Optional.ofNullable(idempotencyRecords.get(key));
+        return Optional.ofNullable(idempotencyRecords.get(new UserKey(user, key)));
     }
 
     @Override

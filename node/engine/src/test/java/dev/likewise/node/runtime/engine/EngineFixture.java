@@ -36,7 +36,6 @@ final class EngineFixture implements AutoCloseable {
 
     EngineFixture(EngineSettings settings, ShardPlacement placement, Stepper.Factory steppers) {
         this.placement = placement;
-        ControlledStore store = ControlledStore.create(placement.shards(), disk);
         engine = new Engine(
                 settings,
                 PAUSE_THRESHOLD.toMillis(),
@@ -44,20 +43,7 @@ final class EngineFixture implements AutoCloseable {
                 SELF,
                 clock,
                 steppers,
-                new EngineStore.Source() {
-                    private EngineStore current = store;
-
-                    @Override
-                    public EngineStore current() {
-                        return current;
-                    }
-
-                    @Override
-                    public EngineStore reopen() {
-                        current = disk.reopen();
-                        return current;
-                    }
-                },
+                new ControlledStore.Source(placement.shards(), disk),
                 supervisor);
     }
 

@@ -174,16 +174,16 @@ class ChangeStreamTest {
                 .peek(follower -> nextPage(follower::next))
                 .toList();
         try {
-            running.node.events.stallReads();
-            int before = running.node.events.readsStarted.get();
+            running.node.stallLogReads();
+            int before = running.node.logReads.get();
             running.like("p", "u");
-            await().until(() -> running.node.events.readsStarted.get() > before);
+            await().until(() -> running.node.logReads.get() > before);
 
             await().during(Duration.ofMillis(500))
                     .until(() ->
                             running.get("/v1/posts/p/likers", "X-User-Id", "u").statusCode() == 200);
         } finally {
-            running.node.events.resumeReads();
+            running.node.resumeLogReads();
             followers.forEach(EventWatcher::close);
         }
     }
@@ -233,7 +233,7 @@ class ChangeStreamTest {
             int stream = slow.request("GET", "/v1/changes?limit=10", "accept", "text/event-stream");
             await().until(() -> running.used(Resource.CHANGE_STREAMS) == 1);
             // Without back-pressure the slow stream would read all its 20 pages.
-            await().during(Duration.ofMillis(300)).until(() -> running.node.events.readsStarted.get() < 10);
+            await().during(Duration.ofMillis(300)).until(() -> running.node.logReads.get() < 10);
             try (EventWatcher other = follow(EventWatcher.Version.HTTP_1_1, "")) {
                 assertThat(next(other::next, likes).changes()).hasSize(likes);
             }
@@ -255,9 +255,9 @@ class ChangeStreamTest {
         try (EventWatcher follower = follow(version, "")) {
             last = next(follower::next, 1).cursor();
             // Both happen between two reads of the stream.
-            synchronized (running.node.events) {
+            synchronized (running.node) {
                 NodeFixtures.everyKindOfRegister(running);
-                running.node.events.trimAll();
+                running.node.trimLogs();
             }
             assertThat(finalProblem(follower)).contains("/problems/events-gone", "\"status\":410");
         }
@@ -270,7 +270,7 @@ class ChangeStreamTest {
     void idleStreamEndsWhenItsNodeNoLongerHasAllUsers() {
         try (EventWatcher follower = follow(EventWatcher.Version.HTTP_1_1, "")) {
             nextPage(follower::next);
-            await().until(() -> running.node.events.readsStarted.get() >= 2);
+            await().until(() -> running.node.logReads.get() >= 2);
             NodeFixtures.twoCells(running);
             assertThat(finalProblem(follower)).contains("/problems/misdirected");
         }
@@ -347,12 +347,12 @@ class ChangeStreamTest {
         List<RawClient> clients = new ArrayList<>();
         try (RunningNode small = new RunningNode(TestSettings.withFollowersMax(limit))) {
             // No stream can begin before all requests have been sent.
-            small.node.events.stallReads();
+            small.node.stallLogReads();
             for (int i = 0; i < limit + 20; i++) {
                 clients.add(small.raw()
                         .send("GET /v1/changes HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n"));
             }
-            small.node.events.resumeReads();
+            small.node.resumeLogReads();
 
             await().during(Duration.ofMillis(500)).until(() -> small.used(Resource.CHANGE_STREAMS) == limit);
         } finally {

@@ -2,7 +2,6 @@ package dev.likewise.node.feature.likes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import java.net.URI;
@@ -165,14 +164,15 @@ public class ListsTest {
 
     @Test
     void likeUndoneInTheSessionIsNotListed() {
-        running.like("p1", "u");
+        String session =
+                running.like("p1", "u").headers().firstValue("Likewise-Session").orElseThrow();
         running.like("p2", "u");
-        String session = running.unlike("p1", "u")
-                .headers()
-                .firstValue("Likewise-Session")
-                .orElseThrow();
-        // Simulates another node that has not received the unlike.
-        running.node.mergeRemote("p1", "u", true, HybridTimestamp.ofMicros(1_700_000_000_000_000L));
+        try (RunningNode far = new RunningNode()) {
+            session = far.unlike("p1", "u", "Likewise-Session", session)
+                    .headers()
+                    .firstValue("Likewise-Session")
+                    .orElseThrow();
+        }
 
         HttpResponse<String> mine = running.get("/v1/me/likes?user=u", "Likewise-Session", session);
 

@@ -252,8 +252,10 @@ public class VisitorRoutesTest {
     }
 
     private static List<String> likers(RunningNode node, String post) {
-        return node.node.elementsAfter(new Subject(Relation.LIKE, post), "", 10).stream()
+        return node.node.replicas().stream()
+                .flatMap(replica -> replica.elementsAfter(new Subject(Relation.LIKE, post), "", 10).stream())
                 .map(liker -> liker.element())
+                .sorted()
                 .toList();
     }
 

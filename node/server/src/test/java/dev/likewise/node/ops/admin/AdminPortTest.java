@@ -62,15 +62,15 @@ class AdminPortTest {
     @Test
     void trendingPostsAreServedWhileAllReadThreadsAreBlocked() {
         int threads = TestSettings.usual().serving().readThreads();
-        running.node.events.stallReads();
+        running.node.stallLogReads();
         List<RawClient> readers = Stream.generate(running::raw).limit(threads).toList();
         try {
             readers.forEach(reader -> reader.send("GET /v1/changes HTTP/1.1\r\nHost: localhost\r\n\r\n"));
-            await().until(() -> running.node.events.readsStarted.get() == threads);
+            await().until(() -> running.node.logReads.get() == threads);
 
             assertThat(read("/v1/trending")).containsKey("posts");
         } finally {
-            running.node.events.resumeReads();
+            running.node.resumeLogReads();
             readers.forEach(RawClient::close);
         }
     }

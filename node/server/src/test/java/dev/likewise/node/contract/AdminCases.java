@@ -10,7 +10,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.testing.FakeAudits;
-import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.NodeFixtures;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestAudits;
@@ -138,7 +138,7 @@ final class AdminCases {
                 join.named("a join during a shutdown")
                         .after(running -> running.retirements.failure = "the node is shutting down")
                         .rejected(503, "not-writable"),
-                retire.after(running -> running.retirements.knownBy = Set.of(FakeNode.SELF)),
+                retire.after(running -> running.retirements.knownBy = Set.of(MemoryNode.SELF)),
                 retire.named("a retirement that no other member has confirmed")
                         .after(running -> running.retirements.safe = false)
                         .gives(202),
@@ -150,7 +150,7 @@ final class AdminCases {
                         .rejected(409, "retire-elsewhere"),
                 retire.named("a retirement by a retired node")
                         .after(running -> running.node.members =
-                                running.node.members.with(FakeNode.SELF, ClusterMember.UNKNOWN.asRetired()))
+                                running.node.members.with(MemoryNode.SELF, ClusterMember.UNKNOWN.asRetired()))
                         .rejected(409, "retire-elsewhere"),
                 retire.named("a retirement that cannot be written")
                         .after(running -> running.retirements.failure = "the disk is full")
@@ -293,7 +293,7 @@ final class AdminCases {
                         .on(TestNodes::withFollows)
                         .after(NodeFixtures::everyKindOfUserRecord)
                         .sendingJson("{\"user\":\"u1\",\"range_from\":0,\"range_to\":4294967296,\"cursor\":\""
-                                + new Cursor("user export").encode(FakeNode.SELF + "\nu1", new byte[] {'0'}) + "\"}"),
+                                + new Cursor("user export").encode(MemoryNode.SELF + "\nu1", new byte[] {'0'}) + "\"}"),
                 export.named("an export of a user with a foreign cursor")
                         .sendingJson("{\"user\":\"u1\",\"cursor\":\"abc\"}")
                         .rejectedFor("cursor"),

@@ -5,7 +5,7 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.http.server.Cursor;
-import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.NodeFixtures;
 import dev.likewise.node.testing.TestNodes;
 import dev.likewise.replication.feed.ClusterPosition;
@@ -279,9 +279,9 @@ final class ReadCases {
     private static String aheadCursor() {
         TreeMap<Long, List<OriginPosition>> open = new TreeMap<>();
         open.put(
-                SubjectHash.of(FakeNode.SELF.toString()),
-                Collections.nCopies(FakeNode.SHARDS, new OriginPosition(0, (char) 0)));
-        open.put(1L, Collections.nCopies(FakeNode.SHARDS, new OriginPosition(1, (char) 0)));
+                SubjectHash.of(MemoryNode.SELF.toString()),
+                Collections.nCopies(MemoryNode.SHARDS, new OriginPosition(0, (char) 0)));
+        open.put(1L, Collections.nCopies(MemoryNode.SHARDS, new OriginPosition(1, (char) 0)));
         return feedCursor("changes", ClusterId.NONE, new ClusterPosition(open, new TreeSet<>(), 0).toBytes());
     }
 

@@ -20,7 +20,7 @@ import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.redis.RedisSocket;
-import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.RawClient;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.SocketClient;
@@ -192,7 +192,7 @@ class ReservedIdsTest {
     @Test
     void likeOfAMissingCommentIsNotExportedAsALikeOfAPost() {
         HybridTimestamp time = HybridTimestamp.ofMicros(1);
-        LwwRegister like = CountingRule.tap(LwwRegister.NEVER, 1, time, new Stamp(time, FakeNode.SELF));
+        LwwRegister like = CountingRule.tap(LwwRegister.NEVER, 1, time, new Stamp(time, MemoryNode.SELF));
         RegisterChange change =
                 DumpValues.change("", 0, new RegisterKey(Subject.likesOfComment(COMMENT), "ann"), like, Context.NONE);
 

@@ -11,7 +11,7 @@ import dev.likewise.node.api.WriteSubmitter;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.MemoryReplica;
 import dev.likewise.node.testing.TestSettings;
 import dev.likewise.node.work.Supervisor;
@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class FeatureHostTest {
-    private final FakeNode node = new FakeNode();
+    private final MemoryNode node = new MemoryNode();
     private final List<Subject> changes = new ArrayList<>();
 
     /** Otherwise a client that subscribes as soon as a port opens could miss a change. */

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** Completes taps as the group commit does: on a separate thread, all waiting taps together, grouped by event loop. */
-public final class BatchingThread implements FakeNode.Delivery, AutoCloseable {
+public final class BatchingThread implements MemoryNode.Delivery, AutoCloseable {
     private final BlockingQueue<Waiting> queue = new LinkedBlockingQueue<>();
     private final Thread thread = new Thread(this::run, "fake-sync");
 

@@ -20,7 +20,7 @@ public final class FakeBackups implements Backups {
         return respond(new Backup(
                 "b1",
                 ClusterId.parse("5f0c2a9e41d7b863"),
-                FakeNode.SELF,
+                MemoryNode.SELF,
                 Instant.parse("2026-01-31T09:30:00Z"),
                 List.of(new BackupFile("backup", 4_096, "0a"))));
     }

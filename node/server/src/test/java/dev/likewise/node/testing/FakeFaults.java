@@ -28,7 +28,7 @@ public final class FakeFaults implements Faults {
     }
 
     private static String known(String peer) {
-        if (!List.of("eu", "eu-1", PEER, FakeNode.OTHER.toString()).contains(peer)) {
+        if (!List.of("eu", "eu-1", PEER, MemoryNode.OTHER.toString()).contains(peer)) {
             throw new IllegalArgumentException("no peer goes by that name");
         }
         return PEER;

@@ -34,7 +34,7 @@ public final class LoadTarget {
     private LoadTarget() {}
 
     public static void main(String[] args) throws Exception {
-        FakeNode node = new FakeNode();
+        MemoryNode node = new MemoryNode();
         node.setEntry("hot", new CounterEntry(1_234_567, 0));
         InetAddress loopback = InetAddress.getLoopbackAddress();
         ApiSettings settings = TestSettings.of(
@@ -66,11 +66,11 @@ public final class LoadTarget {
         private static final WriteResult RESULT = new WriteResult(
                 WriteResult.Kind.CHANGED,
                 new LwwRegister(
-                        new Stamp(HybridTimestamp.ofMicros(1_700_000_000_000_000L), FakeNode.SELF),
+                        new Stamp(HybridTimestamp.ofMicros(1_700_000_000_000_000L), MemoryNode.SELF),
                         true,
-                        Credits.of(FakeNode.SELF, 1)),
+                        Credits.of(MemoryNode.SELF, 1)),
                 LwwRegister.NEVER,
-                PnVector.EMPTY.with(FakeNode.SELF, new CounterEntry(1_234_567, 1)));
+                PnVector.EMPTY.with(MemoryNode.SELF, new CounterEntry(1_234_567, 1)));
 
         private final BatchingThread thread = new BatchingThread();
 

@@ -1,8 +1,8 @@
 package dev.likewise.node.testing;
 
-import static dev.likewise.node.testing.FakeNode.OTHER;
-import static dev.likewise.node.testing.FakeNode.SELF;
-import static dev.likewise.node.testing.FakeNode.SHARDS;
+import static dev.likewise.node.testing.MemoryNode.OTHER;
+import static dev.likewise.node.testing.MemoryNode.SELF;
+import static dev.likewise.node.testing.MemoryNode.SHARDS;
 
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
@@ -38,14 +38,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The data of a {@link FakeNode}, or of one of its cells: a {@link SynchronousEngine} behind the ports of {@code
+ * The data of a {@link MemoryNode}, or of one of its cells: a {@link SynchronousEngine} behind the ports of {@code
  * node.api}, which adds the faults that the test has set on the node. Thread-safe; the node's lock orders all steps.
  */
 public final class MemoryReplica implements Writes, Reads, IdempotencyRecords, EventLog {
     /** The production settings without retention, so that a tick trims all acknowledged deltas. */
     private static final ReplicaSettings SETTINGS = withoutRetention(ReplicaSettings.STANDARD);
 
-    private final FakeNode node;
+    private final MemoryNode node;
     private final UserRange range;
     private final SynchronousEngine engine;
     private final NodeReads reads;
@@ -53,7 +53,7 @@ public final class MemoryReplica implements Writes, Reads, IdempotencyRecords, E
     /** The replica of the other region, which receives nothing from this one. Created on first use. */
     private SynchronousEngine remote;
 
-    MemoryReplica(FakeNode node, UserRange range) {
+    MemoryReplica(MemoryNode node, UserRange range) {
         this.node = node;
         this.range = range;
         engine = new SynchronousEngine(SELF, node.members(), node.placement(), SETTINGS);

@@ -106,7 +106,7 @@ public final class NodeFixtures {
     }
 
     public static void twoCells(RunningNode running) {
-        running.cell.mergeMap(TestCells.firstMap(FakeNode.SELF, "main", "other"));
+        running.cell.mergeMap(TestCells.firstMap(MemoryNode.SELF, "main", "other"));
     }
 
     /** Trims all events from the log. */
@@ -173,6 +173,6 @@ public final class NodeFixtures {
 
     public static void joining(RunningNode running) {
         running.node.joining = true;
-        running.node.members = running.node.members.with(ClusterId.foundedBy(FakeNode.OTHER));
+        running.node.members = running.node.members.with(ClusterId.foundedBy(MemoryNode.OTHER));
     }
 }

@@ -61,7 +61,7 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
 /**
- * Runs both servers over a {@link FakeNode}, on free ports. Closing the last instance fails if a buffer has leaked.
+ * Runs both servers over a {@link MemoryNode}, on free ports. Closing the last instance fails if a buffer has leaked.
  *
  * <p>Under {@link ThroughGateway}, the servers are those of a real gateway, whose two cells each have a replica of their
  * own, and share the node's faults.
@@ -71,9 +71,9 @@ public final class RunningNode implements AutoCloseable {
     private static final AtomicInteger OPEN = new AtomicInteger();
 
     private static final CellMap TWO_CELLS =
-            CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> ClusterId.foundedBy(FakeNode.SELF));
+            CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> ClusterId.foundedBy(MemoryNode.SELF));
 
-    public final FakeNode node;
+    public final MemoryNode node;
     public final FakeFaults faults = new FakeFaults();
     public final FakeAudits audits = new FakeAudits();
     public final FakeRetirements retirements = new FakeRetirements();
@@ -135,7 +135,7 @@ public final class RunningNode implements AutoCloseable {
             int spread,
             UnaryOperator<Feature> replacement) {
         this.replacement = replacement;
-        node = new FakeNode(
+        node = new MemoryNode(
                 spread,
                 isGateway ? TWO_CELLS.cells().stream().map(CellMap.Cell::range).toList() : List.of(UserRange.ALL));
         cell = new FakeCell(node.replicas().get(0));
@@ -168,8 +168,8 @@ public final class RunningNode implements AutoCloseable {
             cells.add(servers);
             urls.add(one.name() + "=http://127.0.0.1:" + servers.adminAddress().getPort());
         }
-        GatewayConfig config = GatewayConfig.of(FakeNode.SELF.region())
-                .with("name", FakeNode.SELF.node())
+        GatewayConfig config = GatewayConfig.of(MemoryNode.SELF.region())
+                .with("name", MemoryNode.SELF.node())
                 .with("cell-url", urls.toArray(String[]::new))
                 .with("region-url", "us=http://127.0.0.1:8080", "eu=http://127.0.0.1:8081")
                 .with(LenientSettings.GATEWAY)

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Sample audit reports: one that has just started, and one with every kind of finding. */
 public final class TestAudits {
-    private static final VersionVector APPLIED = VersionVector.EMPTY.with(FakeNode.SELF, new LogPosition(17, 99));
+    private static final VersionVector APPLIED = VersionVector.EMPTY.with(MemoryNode.SELF, new LogPosition(17, 99));
     private static final Instant START = Instant.parse("2026-01-31T09:30:00Z");
 
     private TestAudits() {}
@@ -67,7 +67,7 @@ public final class TestAudits {
                 unreadable ? Optional.empty() : Optional.of(Subject.post("p1")),
                 kind == AuditFinding.FindingKind.COUNT ? "visible comments" : "",
                 kind == AuditFinding.FindingKind.ELEMENT_ROW_STRAY ? "u1" : "",
-                kind == AuditFinding.FindingKind.OWN_ENTRY ? Optional.of(FakeNode.SELF) : Optional.empty(),
+                kind == AuditFinding.FindingKind.OWN_ENTRY ? Optional.of(MemoryNode.SELF) : Optional.empty(),
                 3,
                 -5,
                 false,

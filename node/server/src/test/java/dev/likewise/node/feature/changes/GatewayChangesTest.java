@@ -12,7 +12,7 @@ import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import java.util.List;
@@ -26,7 +26,7 @@ class GatewayChangesTest {
             """
             "date_us":1700000000000000,"at":"2023-11-14T22:13:20.000Z","version":"%s","region":"eu","shard":1,\
             "added":{"list":[1,"two",null],"large":9007199254740993}\
-            """.formatted(new Stamp(HybridTimestamp.ofMicros(1_700_000_000_000_000L), FakeNode.OTHER));
+            """.formatted(new Stamp(HybridTimestamp.ofMicros(1_700_000_000_000_000L), MemoryNode.OTHER));
 
     /** Responds to every request for a page with the same lines. */
     private record NewerCell(Feature current, String lines) implements Feature {

@@ -13,7 +13,7 @@ import dev.likewise.node.api.AuditReport.AuditState;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
-import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestAudits;
 import dev.likewise.node.testing.TestJson;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AuditRoutesTest {
-    private static final VersionVector APPLIED = VersionVector.EMPTY.with(FakeNode.SELF, new LogPosition(17, 99));
+    private static final VersionVector APPLIED = VersionVector.EMPTY.with(MemoryNode.SELF, new LogPosition(17, 99));
     private static final Instant START = Instant.parse("2026-01-31T09:30:00Z");
 
     private final RunningNode running = new RunningNode();
@@ -87,7 +87,7 @@ class AuditRoutesTest {
                 Optional.of(Subject.post("p1")),
                 "",
                 "",
-                Optional.of(FakeNode.OTHER),
+                Optional.of(MemoryNode.OTHER),
                 3,
                 5,
                 false,

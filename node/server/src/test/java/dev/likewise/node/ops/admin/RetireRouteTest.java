@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.testing.FakeNode;
+import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import java.net.http.HttpResponse;
@@ -83,7 +83,7 @@ class RetireRouteTest {
 
     @Test
     void retiredNodeRejectsTheRequest() {
-        running.node.members = running.node.members.with(FakeNode.SELF, ClusterMember.UNKNOWN.asRetired());
+        running.node.members = running.node.members.with(MemoryNode.SELF, ClusterMember.UNKNOWN.asRetired());
         HttpResponse<String> response = post("{\"replica\":\"eu/eu-1/0bb\"}");
 
         assertThat(response.statusCode()).isEqualTo(409);

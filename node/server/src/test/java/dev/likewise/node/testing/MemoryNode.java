@@ -54,7 +54,7 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe. Whoever holds this object's lock excludes all writes and all reads of the delta logs.
  */
-public final class FakeNode implements Siblings, NodeView {
+public final class MemoryNode implements Siblings, NodeView {
     public static final ReplicaId SELF = ReplicaId.of("us", "us-1", "0aa");
     public static final ReplicaId OTHER = ReplicaId.of("eu", "eu-1", "0bb");
 
@@ -130,7 +130,7 @@ public final class FakeNode implements Siblings, NodeView {
             .with(SELF, new ClusterMember(1, List.of("127.0.0.1:9080"), List.of("http://127.0.0.1:8080"), false))
             .with(OTHER, new ClusterMember(1, List.of("127.0.0.1:9081"), List.of("http://127.0.0.1:8081"), false));
 
-    public FakeNode() {
+    public MemoryNode() {
         this(1, List.of(UserRange.ALL));
     }
 
@@ -138,7 +138,7 @@ public final class FakeNode implements Siblings, NodeView {
      * @param spread the number of shards over which the likes of one post are distributed
      * @param ranges the users of each cell
      */
-    FakeNode(int spread, List<UserRange> ranges) {
+    MemoryNode(int spread, List<UserRange> ranges) {
         placement = new ShardPlacement(SHARDS, spread);
         replicas = ranges.stream().map(range -> new MemoryReplica(this, range)).toList();
     }

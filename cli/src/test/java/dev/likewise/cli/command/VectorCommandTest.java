@@ -7,9 +7,9 @@ import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,8 +70,7 @@ class VectorCommandTest {
 
         assertThat(run.out()).contains("retractions");
         for (String page : List.of("README.md", "docs/concepts/crdt.md")) {
-            assertThat(Files.readString(Path.of(System.getProperty("likewise.root", ".."), page)))
-                    .contains(run.out());
+            assertThat(Files.readString(Repository.ROOT.resolve(page))).contains(run.out());
         }
     }
 

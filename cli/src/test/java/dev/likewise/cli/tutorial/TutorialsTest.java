@@ -1,5 +1,6 @@
 package dev.likewise.cli.tutorial;
 
+import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +29,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Follows every page of {@code docs/tutorials} as a reader would. {@link Tutorial} describes what a page may contain. */
 @Slow
 class TutorialsTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root"));
     private static final String EXAMPLES = "docs/examples";
 
     /** Reads are repeated until they match, because replication is asynchronous. Other commands run exactly once. */

@@ -1,5 +1,6 @@
 package dev.likewise.client;
 
+import static dev.likewise.testkit.Repository.ROOT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java examples of the documentation. */
 class ExamplesTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root", "../.."));
 
     @TempDir
     Path dir;

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests cross-origin pages with a like button in a browser, against two regions. */
 @Slow
 class ClientPageTest {
-    private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root"), "docs/how-to/integrate/web.md");
+    private static final Path DOCUMENT = Repository.ROOT.resolve("docs/how-to/integrate/web.md");
     private static final Pattern JS_FOR_IDS = Pattern.compile("```js\\R(const canonical.*?)```", Pattern.DOTALL);
     private static final String BUTTON = "document.querySelector('like-button').shadowRoot.querySelector('button')";
 

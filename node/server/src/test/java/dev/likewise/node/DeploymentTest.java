@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.prometheus.Promtool;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the Compose deployment is consistent and uses only settings that a node recognizes. */
 @Slow
 class DeploymentTest {
-    private static final Path DOCKER = Path.of(System.getProperty("likewise.root", ".."), "docker");
+    private static final Path DOCKER = Repository.ROOT.resolve("docker");
     private static final Set<String> SETTINGS =
             NodeConfig.of("c", "r", "n", Path.of("d")).effective().keySet();
     private static final Set<String> MADE_BY_SECRETS = Set.of(

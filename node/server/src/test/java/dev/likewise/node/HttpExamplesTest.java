@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Slow
 class HttpExamplesTest {
-    private static final Path REFERENCE = Path.of(System.getProperty("likewise.root"), "docs", "reference");
+    private static final Path REFERENCE = Repository.ROOT.resolve("docs/reference");
 
     /** Patterns for values that differ on every run, and the placeholders that replace them in a comparison. */
     private static final Map<String, String> MASKS = masks();

@@ -1,5 +1,6 @@
 package dev.likewise.node;
 
+import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Slow
 class LoadBalancerTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final String LIKES = "/v1/posts/p/likes";
     private static final int ROUNDS = 10;
 

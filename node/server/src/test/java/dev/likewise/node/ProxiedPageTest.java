@@ -9,6 +9,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.proxy.Proxy;
 import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -36,7 +37,7 @@ import org.openqa.selenium.WindowType;
  */
 @Slow
 class ProxiedPageTest {
-    private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root"), "docs/how-to/operate/proxies.md");
+    private static final Path DOCUMENT = Repository.ROOT.resolve("docs/how-to/operate/proxies.md");
     private static final String BUTTON = "document.querySelector('like-button').shadowRoot.querySelector('button')";
     /** Disables polling, so that every update must have come through a socket. */
     private static final String NEVER_POLLED = "pollMs: 6e6, livePollMs: 6e6, ";

@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,7 @@ import java.util.stream.Stream;
 
 /** Reads the runbooks in {@code docs/how-to/operate/runbooks}, where each second-level heading starts one. */
 public final class Runbooks {
-    public static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
-    public static final Path INDEX = ROOT.resolve("docs/how-to/operate/runbooks/README.md");
+    public static final Path INDEX = Repository.ROOT.resolve("docs/how-to/operate/runbooks/README.md");
 
     public record Runbook(String file, String title, String text) {
         public String anchor() {
@@ -39,7 +39,7 @@ public final class Runbooks {
     }
 
     public static List<Path> guidesAndRunbooks() throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT.resolve("docs/how-to/operate"))) {
+        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("docs/how-to/operate"))) {
             return files.filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList();

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.bench;
 
+import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -25,7 +26,6 @@ import picocli.CommandLine;
 
 @Slow
 class BenchCommandTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
 
     private final ObjectMapper mapper = new ObjectMapper();
 

@@ -3,6 +3,7 @@ package dev.likewise.simulations.container;
 import dev.likewise.simulations.chaos.Cluster;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.testcontainers.LikewiseCluster;
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class ContainerCluster implements Cluster {
     }
 
     private static void makeSecrets(Path secrets) throws IOException, InterruptedException {
-        Path script = Path.of(System.getProperty("likewise.root"), "docker", "secrets.sh");
+        Path script = Repository.ROOT.resolve("docker/secrets.sh");
         ProcessBuilder command =
                 new ProcessBuilder(script.toString(), "prod", "us", "eu", "ap").redirectErrorStream(true);
         command.environment().put("SECRETS", secrets.toString());

@@ -8,6 +8,7 @@ import dev.likewise.simulations.chaos.Http;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -29,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow
 class PrometheusTest {
-    private static final Path RULES =
-            Path.of(System.getProperty("likewise.root", ".."), "docker/prometheus/rules/likewise.yml");
+    private static final Path RULES = Repository.ROOT.resolve("docker/prometheus/rules/likewise.yml");
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ALERT = "LikewiseLinkDown";
 

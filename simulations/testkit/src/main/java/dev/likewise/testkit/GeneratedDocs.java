@@ -16,7 +16,7 @@ public final class GeneratedDocs {
     /** Regenerates everything. */
     public static final String COMMAND = "mvn test -Dtest='*ReferenceTest' -Dregenerate=true";
 
-    private static final Path DOCS = Path.of(System.getProperty("likewise.root", ".."), "docs");
+    private static final Path DOCS = Repository.ROOT.resolve("docs");
     private static final String END = "<!-- End of generated text. -->";
 
     private GeneratedDocs() {}

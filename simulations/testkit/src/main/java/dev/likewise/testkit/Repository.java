@@ -9,14 +9,17 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The source files of this repository. */
 public final class Repository {
-    /** The absolute path of the checkout. */
-    public static final Path ROOT =
-            Path.of(System.getProperty("likewise.root", "..")).toAbsolutePath().normalize();
+    /** The absolute path of the checkout, which contains the working directory. */
+    public static final Path ROOT = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+            .filter(directory -> Files.isDirectory(directory.resolve(".mvn")))
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException("run the tests in a directory of the checkout"));
 
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
 

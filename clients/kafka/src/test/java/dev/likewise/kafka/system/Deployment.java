@@ -10,6 +10,7 @@ import dev.likewise.kafka.Readers;
 import dev.likewise.kafka.Topic;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.LenientSettings;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
 import java.net.URI;
@@ -31,8 +32,7 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** Runs the packaged programs and a broker as processes. {@code .ci/kafka} builds them. */
 final class Deployment implements AutoCloseable {
-    static final Path ROOT =
-            Path.of(System.getProperty("likewise.root", "../..")).toAbsolutePath();
+    static final Path ROOT = Repository.ROOT;
     static final Path TARGET = ROOT.resolve("clients/kafka/target");
     static final Duration TIMEOUT = Duration.ofMinutes(4);
     static final int PARTITIONS = 4;

@@ -3,6 +3,7 @@ package dev.likewise.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MemorySharesTest {
     private static final long MIB = 1L << 20;
-    private static final Path DOCKER = Path.of(System.getProperty("likewise.root"), "docker");
+    private static final Path DOCKER = Repository.ROOT.resolve("docker");
 
     @ParameterizedTest
     @ValueSource(ints = {512, 768, 1_024, 2_048, 4_096, 65_536})

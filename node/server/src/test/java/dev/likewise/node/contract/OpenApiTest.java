@@ -17,6 +17,7 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.ops.console.ApiReference;
 import dev.likewise.node.ops.console.Console;
 import dev.likewise.node.testing.RunningNode;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,8 +146,7 @@ class OpenApiTest {
         List<String> slugs = Problems.types().stream()
                 .map(type -> type.uri().replaceFirst("^/problems/", ""))
                 .toList();
-        String prose =
-                Files.readString(Path.of(System.getProperty("likewise.root"), "docs/reference/http-conventions.md"));
+        String prose = Files.readString(Repository.ROOT.resolve("docs/reference/http-conventions.md"));
         List<String> inProse = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| \\d{3} \\|")
                 .matcher(prose)
                 .results()

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion.VersionFlag;
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -26,8 +26,7 @@ public final class SocketSchema {
 
     private static JsonNode document() {
         try {
-            JsonNode document = JSON.readTree(
-                    Files.readString(Path.of(System.getProperty("likewise.root"), "docs/live.schema.json")));
+            JsonNode document = JSON.readTree(Files.readString(Repository.ROOT.resolve("docs/live.schema.json")));
             for (JsonNode kind : document.at("/$defs/server/oneOf")) {
                 String name = kind.get("$ref").asText().substring("#/$defs/".length());
                 ((ObjectNode) document.at("/$defs/" + name)).put("unevaluatedProperties", false);

@@ -12,6 +12,7 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -34,8 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * guide. JSON is written with single quotes.
  */
 class ProviderTokensTest {
-    private static final Path GUIDE =
-            Path.of(System.getProperty("likewise.root"), "docs/how-to/integrate/identity-providers.md");
+    private static final Path GUIDE = Repository.ROOT.resolve("docs/how-to/integrate/identity-providers.md");
     private static final String RS256 = "{'alg':'RS256','kid':'r1','typ':'JWT'}";
     private static final String ENTRA_TENANT = "11111111-1111-1111-1111-111111111111";
     private static final String ENTRA_API = "22222222-2222-2222-2222-222222222222";

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class ApiDocument {
     /** Reads {@code docs/openapi.yaml}. */
     public static ApiDocument fromSource() {
         try {
-            return parse(Files.readString(Path.of(System.getProperty("likewise.root", ".."), "docs", "openapi.yaml")));
+            return parse(Files.readString(Repository.ROOT.resolve("docs/openapi.yaml")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -10,6 +10,7 @@ import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.testing.TestCertificate;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow
 class VisitorPageTest {
-    private static final Path GUIDE = Path.of(System.getProperty("likewise.root"), "docs/tutorials/like-button.md");
+    private static final Path GUIDE = Repository.ROOT.resolve("docs/tutorials/like-button.md");
     private static final String POST = "dev-sunrise";
     private static final String PARTS = "document.querySelector('like-button').shadowRoot";
     private static final String[] FLAGS = {

@@ -7,6 +7,7 @@ import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestSettings;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,7 +143,7 @@ class ClientModuleTest {
 
     @Test
     void eachModuleOfThePackageIsServed() throws IOException {
-        Path folder = Path.of(System.getProperty("likewise.root"), "clients", "web", "likewise");
+        Path folder = Repository.ROOT.resolve("clients/web/likewise");
         try (Stream<Path> files = Files.list(folder)) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .containsExactlyInAnyOrderElementsOf(StaticResource.CLIENT_FILES);

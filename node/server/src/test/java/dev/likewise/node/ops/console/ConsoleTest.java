@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.console;
 
+import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.host.FeatureHost;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how the console is served. Its behavior is covered by browser tests. */
 class ConsoleTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root"));
     private static final Path FILES =
             ROOT.resolve("node/server/src/main/resources/dev/likewise/node/ops/console/console");
     /** The transfer size for a browser with an empty cache, of which uPlot takes 22,000 bytes. */

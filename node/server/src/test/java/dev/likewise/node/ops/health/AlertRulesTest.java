@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.likewise.node.ops.metrics.ErrorBudget;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Threshold;
+import dev.likewise.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +26,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Fails if the Prometheus rules differ from the health model. */
 class AlertRulesTest {
-    private static final Path RULES =
-            Path.of(System.getProperty("likewise.root", ".."), "docker/prometheus/rules/likewise.yml");
+    private static final Path RULES = Repository.ROOT.resolve("docker/prometheus/rules/likewise.yml");
 
     /** Label matchers, ranges, comparisons with a flag, a quantile's rank, and the node itself in a node count. */
     private static final Pattern NOT_A_THRESHOLD =

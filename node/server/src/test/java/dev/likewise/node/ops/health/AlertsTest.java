@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.health;
 
+import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Slow
 class AlertsTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final Path RULES = ROOT.resolve("docker/prometheus/rules/likewise.yml");
     private static final Path TESTS = ROOT.resolve("docker/prometheus/tests");
 

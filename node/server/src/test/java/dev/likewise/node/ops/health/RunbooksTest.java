@@ -69,7 +69,7 @@ class RunbooksTest {
             }
         }
         assertThat(mentions).isNotEmpty().allSatisfy(mention -> {
-            Path page = Runbooks.ROOT.resolve(mention.group(1));
+            Path page = Repository.ROOT.resolve(mention.group(1));
             assertThat(page).exists();
             if (mention.group(2) != null) {
                 assertThat(anchors(page)).as(mention.group()).contains(mention.group(2));

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.likewise.node.ExposedMetrics;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
+import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,8 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that every dashboard query is valid PromQL and uses only metrics that a node exports. */
 @Slow
 class DashboardTest {
-    private static final Path DASHBOARD =
-            Path.of(System.getProperty("likewise.root", ".."), "docker/grafana/dashboards/likewise.json");
+    private static final Path DASHBOARD = Repository.ROOT.resolve("docker/grafana/dashboards/likewise.json");
 
     @TempDir
     Path dir;

@@ -1,5 +1,6 @@
 package dev.likewise.node.ops.metrics;
 
+import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the metrics that a gateway and its nodes export. */
 @Slow
 class GatewayMetricsTest {
-    private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

@@ -51,6 +51,11 @@ public final class Rejected extends Failure {
         return failure instanceof Rejected rejected && rejected.problem.type().equals(WRONG_CLUSTER);
     }
 
+    /** Whether the request needs a feature that the node's settings do not enable. */
+    public boolean isFeatureDisabled() {
+        return problem.type().equals("feature-disabled");
+    }
+
     @Override
     public boolean isTemporary() {
         return problem.isTemporary();

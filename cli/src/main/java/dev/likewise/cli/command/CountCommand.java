@@ -3,6 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.UrlOption;
 import dev.likewise.cli.base.UserOptions;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -55,6 +56,12 @@ public final class CountCommand extends ClientCommand {
 
     private static final String UNAVAILABLE = "unavailable";
 
+    /** What to request, in order of preference, because a node may have comments, viewers or both disabled. */
+    private static final List<List<Detail>> OPTIONAL_DETAILS = List.of(
+            List.of(Detail.REACTIONS, Detail.COMMENTS, Detail.VIEWERS),
+            List.of(Detail.REACTIONS, Detail.COMMENTS),
+            List.of(Detail.REACTIONS, Detail.VIEWERS));
+
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
 
@@ -83,7 +90,7 @@ public final class CountCommand extends ClientCommand {
         List<String> names = checkPosts(posts);
         follows.forEach(user -> checkId("--follows", user));
         NodeResponse<Map<String, PostLikes>> lookup = urls.nearest(identity).call(node -> {
-            NodeResponse<Map<String, PostLikes>> found = node.lookup(names, follows, details(output));
+            NodeResponse<Map<String, PostLikes>> found = lookup(node, names, output);
             stalenessWarning(node, found.value().get(names.get(0))).ifPresent(output::warning);
             return found;
         });
@@ -98,15 +105,28 @@ public final class CountCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    private Detail[] details(Output output) {
-        List<Detail> details = new ArrayList<>();
-        if (output.isJson() || !output.isQuiet()) {
-            details.addAll(List.of(Detail.REACTIONS, Detail.COMMENTS, Detail.VIEWERS));
+    private NodeResponse<Map<String, PostLikes>> lookup(NodeClient node, List<String> names, Output output) {
+        if (output.isQuiet() && !output.isJson()) {
+            return lookup(node, names, List.of());
         }
+        for (List<Detail> details : OPTIONAL_DETAILS) {
+            try {
+                return lookup(node, names, details);
+            } catch (Rejected e) {
+                if (!e.isFeatureDisabled()) {
+                    throw e;
+                }
+            }
+        }
+        return lookup(node, names, List.of(Detail.REACTIONS));
+    }
+
+    private NodeResponse<Map<String, PostLikes>> lookup(NodeClient node, List<String> names, List<Detail> details) {
+        List<Detail> all = new ArrayList<>(details);
         if (showsLikers()) {
-            details.add(Detail.SAMPLE);
+            all.add(Detail.SAMPLE);
         }
-        return details.toArray(Detail[]::new);
+        return node.lookup(names, follows, all.toArray(Detail[]::new));
     }
 
     private boolean showsLikers() {

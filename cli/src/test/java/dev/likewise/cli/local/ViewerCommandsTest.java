@@ -3,6 +3,7 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The viewers in {@code count} and the import of sketches, against a real node. */
 @Slow
@@ -25,6 +28,22 @@ class ViewerCommandsTest {
             view(forum, "bob", 2);
 
             assertThat(forum.ok("count", "p1").out()).containsPattern("~VIEWERS\np1 +1 +1 +2\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"likes, SHOWN", "comments, SHOWN +COMMENTS", "viewers, SHOWN +~VIEWERS"})
+    void countOmitsWhatTheNodeHasDisabled(String feature, String lastColumns, @TempDir Path dir) {
+        try (Forum forum = new Forum(config("test", dir).with("features", feature))) {
+            forum.ok("like", "p1", "--user", "ann");
+            if (feature.equals("comments")) {
+                forum.call("ann", "POST /v1/posts/p1/comments", "{\"text\":\"Hello\"}");
+            } else if (feature.equals("viewers")) {
+                view(forum, "ann", 1);
+            }
+
+            assertThat(forum.ok("count", "p1").out()).containsPattern(lastColumns + "\np1 +1 ");
+            assertThat(forum.run("count", "p1", "--likers").err()).contains("the feature sample is disabled");
         }
     }
 
@@ -53,9 +72,13 @@ class ViewerCommandsTest {
     }
 
     private static Forum forum(String cluster, Path dir) {
-        return new Forum(Forum.config(cluster, "us", dir.resolve(cluster))
+        return new Forum(config(cluster, dir));
+    }
+
+    private static NodeConfig config(String cluster, Path dir) {
+        return Forum.config(cluster, "us", dir.resolve(cluster))
                 .with("reactions", "👍")
-                .with("views-interval", "20ms"));
+                .with("views-interval", "20ms");
     }
 
     private static void view(Forum forum, String user, int viewersAfter) {

@@ -139,6 +139,20 @@ class ClusterHealthTest {
     }
 
     @Test
+    void moderationPageNamesTheSettingIfCommentsAreDisabled() {
+        browser.expectError("403");
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us =
+                    cluster.start(cluster.config("us").with("bootstrap", "true").with("features", "likes"));
+
+            browser.open(URI.create(admin(us) + "/moderation"));
+
+            browser.awaitTrue("document.querySelector('main.queue')?.textContent.includes('features=likes,comments')");
+            browser.open(URI.create("about:blank"));
+        }
+    }
+
+    @Test
     void pagesNameTheCallerAndOfferOnlyWhatItsRoleAllows() throws Exception {
         Path token = TestAuthority.write(dir.resolve("token"), TOKEN);
         Path secret = TestAuthority.write(dir.resolve("secret"), TestTokens.SECRET);

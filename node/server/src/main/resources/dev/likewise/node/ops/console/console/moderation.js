@@ -99,7 +99,7 @@ async function read() {
     } while (reading.cursor && fresh.length === 0 && reading === view);
   } catch (problem) {
     // The token has changed. The page prompts for the new one after a reload.
-    if (problem.status === 401 || problem.status === 403) location.reload();
+    if (problem.needsToken) location.reload();
     failure = "The list cannot be read: " + problem.message;
   }
   reading.busy = false;

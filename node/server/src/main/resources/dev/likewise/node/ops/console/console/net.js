@@ -7,9 +7,11 @@ const SAFE = ["GET", "HEAD"];
 
 /** An error response from a node, or the reason why the node did not respond. */
 export class Problem extends Error {
-  constructor(status, detail) {
+  constructor(status, detail, type) {
     super(detail);
     this.status = status;
+    /** Whether another token could make the request succeed. */
+    this.needsToken = (status === 401 || status === 403) && type !== "/problems/feature-disabled";
   }
 }
 
@@ -55,7 +57,7 @@ export function clientFor(prefix) {
     }
     const signedIn = response.headers.get("Likewise-Caller");
     if (signedIn) caller = Object.fromEntries(new URLSearchParams(signedIn));
-    if (!response.ok) throw new Problem(response.status, json(content).detail ?? response.statusText);
+    if (!response.ok) throw new Problem(response.status, json(content).detail ?? response.statusText, json(content).type);
     return content;
   }
   const call = async (method, path, options) => json(await send(method, path, options));

@@ -69,7 +69,7 @@ async function pollHealth() {
     known.down = null;
   } catch (problem) {
     // The token has changed. The page prompts for the new one after a reload.
-    if (problem.status === 401 || problem.status === 403) location.reload();
+    if (problem.needsToken) location.reload();
     known.down ??= { since: Date.now(), why: problem.message };
   }
 }

@@ -10,7 +10,7 @@ export async function ensureAuthorized(node, path, hint) {
     return true;
   } catch (problem) {
     // The page itself reports any other problem, and retries.
-    if (problem.status !== 401 && problem.status !== 403) return true;
+    if (!problem.needsToken) return true;
     reason = problem.message.replace(/^Authorization: /, "");
   }
   const input = h("input", { type: "password", id: "token", autocomplete: "current-password" });

@@ -102,6 +102,8 @@ certManager:
 # Any setting of docs/reference/configuration.md that the chart does not set itself. A list repeats the setting, and null removes
 # it.
 settings:
+  # Add those that you use: comments, relations, sample, trending, viewers. Give every release the same list.
+  features: [likes]
   # jwt for your own sign-in, visitor for a page without accounts (docs/how-to/integrate/visitors.md), or "jwt,visitor".
   auth: jwt
   # Time for services and ingresses to learn that a pod stops. The node still responds meanwhile.

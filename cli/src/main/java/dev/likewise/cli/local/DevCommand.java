@@ -18,6 +18,7 @@ import dev.likewise.client.LikewiseException;
 import dev.likewise.client.NodeClient;
 import dev.likewise.client.Tap;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.config.FeatureSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -276,7 +277,8 @@ public final class DevCommand extends BaseCommand {
                                     cluster.directory().resolve("by-hand." + name),
                                     cluster.nodes(old).get(k).gossip())
                     + " --http 127.0.0.1:" + free.http(k) + " --admin 127.0.0.1:" + free.admin(k)
-                    + " --gossip 127.0.0.1:" + free.gossip(k));
+                    + " --gossip 127.0.0.1:" + free.gossip(k)
+                    + " --features " + settings.getOrDefault("features", FeatureSettings.ALL.text()));
         }
         lines.add(Shell.program() + " cells split --into " + fresh + " --admin "
                 + cluster.nodes(old).get(0).admin()

@@ -88,7 +88,8 @@ class DevCellsTest {
                 .contains("gateway us/gw-us, map version 2")
                 .containsPattern("b +50 % +eu/b-eu-1 +" + admin("b-eu-1") + " +up");
         assertThat(run(commands.get(3) + " --print-config").lines())
-                .contains("cluster=dev-a", "cell=c", "region=us", "peer=" + banner("a +a-us-1 .*", 4));
+                .contains("cluster=dev-a", "cell=c", "region=us", "peer=" + banner("a +a-us-1 .*", 4))
+                .anyMatch(line -> line.matches("features=.*relations.*"));
         assertThat(commands.get(5)).contains("cells split --into c --admin " + admin("a-us-1"));
     }
 

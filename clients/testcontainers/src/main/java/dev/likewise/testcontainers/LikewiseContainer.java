@@ -10,7 +10,10 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
-/** One node without authentication. {@link #start} returns once it accepts writes. */
+/**
+ * One node without authentication. {@link #start} returns once it accepts writes. As in production, it serves only
+ * likes unless the setting {@code features} lists more.
+ */
 public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
     /** The public port inside the container. */
     public static final int HTTP_PORT = 8080;
@@ -32,7 +35,7 @@ public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
         waitingFor(Wait.forHttp("/readyz?for=writes").forPort(ADMIN_PORT).withStartupTimeout(Duration.ofMinutes(2)));
     }
 
-    /** Replaces a setting of {@code docs/reference/configuration.md}, as in {@code withSetting("relation", "follows")}. */
+    /** Replaces a setting of {@code docs/reference/configuration.md}, as in {@code withSetting("features", "comments")}. */
     public LikewiseContainer withSetting(String name, String... values) {
         if (values.length == 0) {
             throw new IllegalArgumentException(name + ": no value (expected: at least one, such as true for a flag)");

@@ -20,7 +20,8 @@ class TestcontainersModuleTest {
 
     @Test
     void nodeStartsWithItsSettings() {
-        try (LikewiseContainer node = new LikewiseContainer(IMAGE).withSetting("relation", "follows")) {
+        try (LikewiseContainer node = new LikewiseContainer(IMAGE)) {
+            node.withSetting("features", "likes", "relations").withSetting("relation", "follows");
             node.start();
             try (Likewise likes = node.clientBuilder().build()) {
                 assertThat(likes.as("ann").relation("follows").add("bob").count())

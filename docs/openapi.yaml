@@ -7,6 +7,9 @@ info:
     Send a bearer token or, under `likewise dev`, name the user in `X-User-Id`. A *tap* is one like or unlike. The
     *Admin* operations are on the admin port (7080). For authentication, retries, pagination and errors, see
     `docs/reference/http-conventions.md`.
+
+    An operation with `x-feature` responds with 403 unless the setting `features` lists that name. `likewise dev`
+    enables all features.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -27,9 +30,9 @@ tags:
     description: >-
       A user has one reaction to a post, which is sent with the like.
   - name: Relations
-    description: Shares, saves, and the relations that the operator declares, such as follows.
+    description: Shares, saves, and the relations that the operator declares, such as follows. Needs the feature `relations`.
   - name: Comments
-    description: Write, read, like and pin comments and replies.
+    description: Write, read, like and pin comments and replies. Needs the feature `comments`.
   - name: Moderation
     description: Reports and the moderation queue, and the tools with which authors protect their posts.
   - name: Settings
@@ -197,7 +200,7 @@ paths:
         The setting `likers-visibility` determines who may see the list: everyone, users with an
         account, or tokens with the scope `likers:read`. Visitors are never listed and do not count as users with an
         account. If the count is hidden from the caller, only three early likers or none are returned, regardless of
-        `limit`, and `reaction` selects among these.
+        `limit`, and `reaction` selects among these. Without the feature `sample`, none are returned.
       parameters:
         - $ref: "#/components/parameters/post"
         - name: reaction
@@ -3609,6 +3612,8 @@ paths:
 
         A line that refers to a comment, such as a reply, must follow that comment unless the node already has it.
         Otherwise its outcome is `orphan`. A reply to a reply is stored under the top-level comment.
+
+        A line that would add a comment, a relation or viewers needs that feature.
       parameters:
         - name: dry_run
           in: query
@@ -4037,6 +4042,7 @@ components:
         `comment_count` and `comments`, and limits the request to 50 posts. `relations` adds `relations`.
         `viewers` adds `viewers_approx`.
         `sample` adds `sample`, and also limits the request to 50 posts.
+        Each value except `reactions` needs the feature with the same name.
       style: form
       explode: false
       schema:
@@ -4107,7 +4113,7 @@ components:
       in: query
       description: >-
         Adds `comment_count` or `reactions` to each count. On a WebSocket, it is the default for subscriptions without
-        `with`.
+        `with`. The value `comments` needs the feature `comments`.
       style: form
       explode: false
       schema:

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The reader's terminals, in a directory that stands in for both the checkout and the home directory. The ports of a
@@ -76,8 +77,11 @@ final class Terminal implements AutoCloseable {
         String[] options = dev
                 ? LenientSettings.forDev("--port=0")
                 : command.startsWith("./likewise node") ? LenientSettings.forNode() : new String[0];
-        Process server =
-                start("exec " + withActualPorts(command) + " " + String.join(" ", options) + " 2>" + errors, log);
+        // A page must enable the features that it uses.
+        String lenient = Stream.of(options)
+                .filter(option -> !option.contains("features="))
+                .collect(Collectors.joining(" "));
+        Process server = start("exec " + withActualPorts(command) + " " + lenient + " 2>" + errors, log);
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> !server.isAlive() || READY.matcher(read(log)).find());
         assertThat(server.isAlive())

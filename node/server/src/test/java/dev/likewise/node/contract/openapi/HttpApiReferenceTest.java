@@ -36,14 +36,17 @@ class HttpApiReferenceTest {
     }
 
     private static String row(Operation operation) {
+        String feature =
+                operation.feature().map(name -> " (feature `" + name + "`)").orElse("");
         String scope = SCOPE.matcher(operation.node().path("description").asText())
                 .results()
                 .map(found -> " (scope " + found.group(1) + ")")
                 .collect(Collectors.joining());
-        return "| `%s` | %s%s%s |"
+        return "| `%s` | %s%s%s%s |"
                 .formatted(
                         operation.name(),
                         operation.node().path("summary").asText(),
+                        feature,
                         scope,
                         operation.isOnBothPorts() ? "; also on the admin port" : "");
     }

@@ -97,6 +97,8 @@ SwaggerUIBundle({
     deepLinking: true,
     tryItOutEnabled: true,
     displayRequestDuration: true,
+    // Shows x-feature.
+    showExtensions: true,
     defaultModelExpandDepth: 2,
     defaultModelsExpandDepth: -1,
     syntaxHighlight: false,

@@ -165,6 +165,7 @@ class NodeLogsTest {
                     assertThat(post(comments + "?access_token=zq7-token", "{\"text\":zq7-words}", "Cookie", "zq7"))
                             .isEqualTo(400);
                 },
+                "--features=comments",
                 "--log-level=debug",
                 "--log-format=json");
 

@@ -15,6 +15,7 @@ export const declared = {
   } satisfies Record<keyof web.Likewise, 1>,
   state: {
     post: 1, liked: 1, count: 1, display: 1, approx: 1, hidden: 1, likers: 1, pending: 1, delayed: 1, error: 1,
+    disabled: 1,
   } satisfies Record<keyof web.LikeState, 1>,
   options: {
     url: 1, user: 1, token: 1, visitors: 1, regions: 1, sockets: 1, on: 1, keepSession: 1, keepTaps: 1, debounceMs: 1,

@@ -4,6 +4,9 @@
  */
 export type PostId = string | number;
 
+/** A feature that the nodes serve only if their setting `features` lists it. */
+export type Feature = 'comments' | 'relations' | 'sample' | 'trending' | 'viewers';
+
 /** Why a tap was rolled back, or why an id is invalid. Problems from a node follow RFC 9457. */
 export interface Problem {
   type?: string;
@@ -11,6 +14,8 @@ export interface Problem {
   status?: number;
   detail?: string;
   field?: string;
+  /** The feature that the request needs, if the nodes have disabled it. */
+  feature?: Feature;
   /** Seconds until the person may try again, after status 429. */
   retry_after?: number;
 }
@@ -53,6 +58,8 @@ export interface LikeState {
   /** Whether the pending tap could not be delivered immediately. The client keeps retrying. */
   delayed: boolean;
   error: Problem | null;
+  /** The features that a node has reported as disabled so far. The list is the same for all posts. */
+  disabled: readonly Feature[];
 }
 
 export interface Options {
@@ -191,6 +198,8 @@ export interface Words {
   label(state: LikeState): string;
   /** "Liked by Ann and 4,201 others", or "Liked by Ann and others" if the count is hidden. */
   likedBy(state: LikeState, nameOf?: NameOf): string;
+  /** Replaces `likedBy` in a button with the attribute `likers` if the nodes have disabled the feature `sample`. */
+  likersDisabled(state: LikeState): string;
   /** Reports that a tap was rolled back or has not been delivered yet. */
   note(state: LikeState): string;
 }
@@ -222,7 +231,7 @@ export type CommentText =
   | 'signIn' | 'closed' | 'write' | 'send' | 'cancel' | 'save' | 'reply' | 'edit' | 'editing' | 'delete' | 'deleting'
   | 'report' | 'reporting' | 'pin' | 'unpin' | 'approve' | 'author' | 'pinned' | 'edited' | 'gone' | 'onlyYou'
   | 'toApprove' | 'locked' | 'delayed' | 'sent' | 'saved' | 'deleted' | 'reported' | 'approved' | 'needsAccount'
-  | 'appeal' | 'appealing' | 'appealAvailable' | 'appealPending' | 'appealRejected';
+  | 'appeal' | 'appealing' | 'appealAvailable' | 'appealPending' | 'appealRejected' | 'disabled';
 
 /** All strings of `<comment-list>`. `display` is the formatted count. */
 export interface CommentWords extends Record<CommentText, string> {
@@ -255,7 +264,7 @@ export function defineCommentList(client: Likewise, options?: CommentListOptions
 /** The strings of `<liker-list>`. The English ones are in likewise/likers.js. */
 export interface LikerWords extends Record<
   'title' | 'filter' | 'all' | 'loading' | 'empty' | 'searching' | 'incomplete' | 'more' | 'unread' | 'again' | 'signIn'
-  | 'needsAccount' | 'forbidden', string> {
+  | 'needsAccount' | 'forbidden' | 'disabled', string> {
   /** The accessible name of a filter: "👍, 12 people". */
   reaction(name: string, count: number, display: string): string;
 }

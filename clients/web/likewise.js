@@ -49,6 +49,7 @@ export class Likewise {
       signedIn: () => this.#reloadAll(),
       tokenFetched: (isSocketAnonymous) => (isSocketAnonymous ? this.#live.restart() : this.#live.update()),
       regionRecovered: () => this.#live.retry(),
+      disabled: (problem) => this.#onDisabled(problem),
     });
     const live = this.#live = new LiveSocket(options, {
       posts: () => [...posts.focus],
@@ -58,6 +59,7 @@ export class Likewise {
       count: (frame) => this.#onPushedCount(frame),
       missed: () => this.#reader.invalidate(posts.inFocus()),
       expired: () => transport.expireToken(),
+      disabled: (problem) => this.#onDisabled(problem),
       unsubscribed: () => this.#reader.schedule([]),
       lost: () => this.#reader.schedule(posts.inFocus()),
     });
@@ -200,6 +202,16 @@ export class Likewise {
     for (const post of this.#posts.all()) post.isAheadOfRegion = post.isLikeKnown;
     this.#live.restart();
     this.#reader.schedule(this.#posts.inFocus());
+  }
+
+  /** Stops requesting a feature that the nodes have disabled. */
+  #onDisabled({ feature, detail }) {
+    if (this.#posts.disabled.has(feature)) return;
+    console.warn(`likewise: ${detail}`);
+    this.#posts.disabled.add(feature);
+    this.#posts.extras.delete(feature);
+    this.#live.update();
+    for (const post of this.#posts.all()) post.emit();
   }
 
   #onPushedCount(frame) {

@@ -10,6 +10,7 @@ const Client = createContext(undefined); // null until the provider is mounted
 /** The state of a post that has not been read yet. */
 const UNKNOWN = {
   liked: false, count: null, display: '', approx: false, hidden: false, likers: [], pending: false, delayed: false, error: null,
+  disabled: [],
 };
 
 /** Provides one client to all hooks below it. The props are the client's options, and a change creates a new client. */

@@ -16,6 +16,12 @@ let sheet;
 /** By element, then by post and form. A draft survives a sign-in and a move of the element. */
 const draftsByElement = new WeakMap();
 
+function rootOf(element) {
+  const root = element.shadowRoot ?? element.attachShadow({ mode: 'open' });
+  root.adoptedStyleSheets = [sheet ??= sheetOf(STYLE)];
+  return root;
+}
+
 class CommentList {
   /** The account's id; null for a visitor, and until a node has reported it. */
   user = null;
@@ -91,8 +97,7 @@ class CommentList {
       }),
       announcer: h('p', { class: 'unseen', role: 'status' }),
     };
-    const root = this.#element.shadowRoot ?? this.#element.attachShadow({ mode: 'open' });
-    root.adoptedStyleSheets = [sheet ??= sheetOf(STYLE)];
+    const root = rootOf(this.#element);
     const head = h('header', { class: 'head' }, p.title, p.sort);
     root.replaceChildren(h('div', { role: 'group', 'aria-labelledby': p.title.id, class: this.profiles.isEnabled ? 'profiles' : '' }, head, p.form, p.signIn, p.closed, p.fresh, p.list, p.state, p.more, p.announcer));
   }
@@ -195,6 +200,7 @@ class CommentList {
     const ofPost = Promise.all([settings('settings'), settings('comment-settings', 'comments')].map((read) => read.catch(() => ({}))));
     this.#hasAccount = null;
     await this.#read(); // by then the client has fetched a token from the page
+    if (!this.#cleanups) return;
     const hasAccount = this.internals.hasAccount();
     const me = hasAccount ? await settings('/v1/me/settings', 'user').catch((rejection) => rejection) : {};
     const [{ author }, allowed] = await ofPost;
@@ -327,8 +333,25 @@ class CommentList {
   }
 }
 
+/** Says that the nodes have disabled comments, until the returned function is called. */
+function showDisabled(element, { words }) {
+  rootOf(element).replaceChildren(h('p', { part: 'hint', role: 'status' }, words?.disabled ?? WORDS.disabled));
+  return () => element.shadowRoot.replaceChildren();
+}
+
 /** Shows the comments of a post in an element, until the returned function is called. */
 export function attach(element, post, client, options) {
+  const isDisabled = ({ disabled }) => disabled.includes('comments');
+  if (isDisabled(client.state(post))) return showDisabled(element, options);
   const list = new CommentList(element, post, client, options);
-  return () => list.stop();
+  const unwatch = client.watch(post, (state) => {
+    if (!isDisabled(state)) return;
+    stop();
+    stop = showDisabled(element, options);
+  });
+  let stop = () => {
+    unwatch();
+    list.stop();
+  };
+  return () => stop();
 }

@@ -18,6 +18,9 @@ export const words = {
     return `Liked by ${names.join(', ')} and ${hidden ? 'others' : `${displayForm(others)} other${others === 1 ? '' : 's'}`}`;
   },
 
+  /** Replaces `likedBy` if the nodes have disabled the feature `sample`. */
+  likersDisabled: () => '“Liked by” is turned off.',
+
   /** Reports that a tap was rolled back or has not been delivered yet. */
   note({ error, delayed }) {
     if (!error) return delayed ? 'Not saved yet. Still trying…' : '';
@@ -145,7 +148,8 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
           durationMs: root.activeElement === button ? 0 : undefined,
           onShow: (shown) => button.setAttribute('aria-label', nameFor(shown)),
         });
-        for (const [what, part] of Object.entries({ likedBy, note })) {
+        const names = likers && state.disabled.includes('sample') ? 'likersDisabled' : 'likedBy';
+        for (const [what, part] of Object.entries({ [names]: likedBy, note })) {
           const text = textOf(what, state);
           // A screen reader would announce the note again on every write.
           if (part.textContent !== text) part.textContent = text;

@@ -27,6 +27,7 @@ const WORDS = {
   signIn: 'Sign in to see who likes this.',
   needsAccount: 'Only people with an account can see who likes this.',
   forbidden: 'This list is private.',
+  disabled: 'Names are not shown for this post.',
 };
 
 const LIST_STYLE = `
@@ -212,9 +213,12 @@ class LikerList {
     const words = this.#words;
     if (this.#failure !== null) return this.#failure === 403 ? words.forbidden : words.unread;
     if (this.#cursor !== null) return this.#isReading ? words.loading : (this.#cursor && this.#rows.size === 0 && words.searching) || '';
+    const { hidden, disabled } = this.#client.state(this.#post);
+    // A post with a hidden count lists only its sample.
+    if (hidden && this.#rows.size === 0 && disabled.includes('sample')) return words.disabled;
     // Visitors and blocked users are counted but not listed.
     const count = this.#listed?.[[...this.#filters.keys()].indexOf(this.#selected)];
-    if (this.#client.state(this.#post).hidden || this.#rows.size < count) return words.incomplete;
+    if (hidden || this.#rows.size < count) return words.incomplete;
     return this.#rows.size === 0 ? words.empty : '';
   }
 

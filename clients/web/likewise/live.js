@@ -74,7 +74,7 @@ export class LiveSocket {
     this.#syncTimer = null;
     const posts = this.#hooks.posts().filter((id) => jsonBytes(id) + FRAME_BYTES <= this.#bytesMax); // the others are polled
     const wanted = new Set(posts.slice(Math.max(0, posts.length - this.#postsMax)));
-    const isSame = this.#extras.length === this.#hooks.extras.size;
+    const isSame = `${this.#extras}` === `${[...this.#hooks.extras]}`;
     this.#extras = [...this.#hooks.extras];
     const removed = [...this.#subscribed].filter((id) => !(isSame && wanted.has(id)));
     const added = [...wanted].filter((id) => !(isSame && this.#subscribed.has(id)));
@@ -153,6 +153,8 @@ export class LiveSocket {
       this.#hooks.count(frame);
     } else if (frame.type === 'bye') {
       this.#retryMs = sanitizeDelay(frame.retry_ms);
+    } else if (frame.type === 'error' && frame.feature) {
+      this.#hooks.disabled(frame); // removes the extra, which renews all subscriptions
     } else if (frame.type === 'error') {
       // Rejected subscriptions are retried later, and their posts are polled until then.
       this.#subscribed = new Set(this.#confirmed);

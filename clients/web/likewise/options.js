@@ -1,26 +1,27 @@
 // The client's options, and the helpers that depend on nothing else. Platform features (fetch, WebSocket, timers,
 // randomness, storage) are options so that tests can replace them.
 
+/** likewise.d.ts documents the options. */
 const DEFAULTS = {
   // One node or several, which are tried in order. There is no default if the code is bundled or loaded from a file.
   url: /^https?:/.test(import.meta.url) ? new URL(import.meta.url).origin : null,
-  user: null, // the user id under `auth none`; with a token, only the key for stored data
-  token: null, // a string, or a function that fetches a token (again if it is rejected); null if not signed in
-  follows: null, // the ids of the users whom the user follows, unless the nodes have the relation `follows`
-  profiles: null, // a function that fetches the names and avatars of a list of users
-  signIn: null, // the URL of the page's sign-in, or a function that opens it
-  visitors: true, // a person without a token or a user id gets an identity from the node on the first tap
-  regions: true, // discover the nearest region through /v1/regions
-  sockets: true, // subscribe to the posts in focus over a WebSocket
-  on: 'count', // the socket reports every new `count`, or only every new `display` form
-  keepSession: false, // persist the session in localStorage
-  keepTaps: false, // persist undelivered taps in localStorage
-  debounceMs: 300, // how long a tap waits at least, in case the user taps again
-  timeoutMs: 10_000, // the request timeout
-  retryMinMs: 250, // the maximum delay before the first retry; doubles with each retry
-  retryMaxMs: 30_000, // the maximum delay before any retry
-  pollMs: 30_000, // the poll interval of a post that has no socket subscription
-  livePollMs: 3_000, // the poll interval of such a post while it is in focus
+  user: null,
+  token: null,
+  follows: null,
+  profiles: null,
+  signIn: null,
+  visitors: true,
+  regions: true,
+  sockets: true,
+  on: 'count',
+  keepSession: false,
+  keepTaps: false,
+  debounceMs: 300,
+  timeoutMs: 10_000,
+  retryMinMs: 250,
+  retryMaxMs: 30_000,
+  pollMs: 30_000,
+  livePollMs: 3_000,
   fetch: (...args) => globalThis.fetch(...args),
   WebSocket: globalThis.WebSocket,
   BroadcastChannel: globalThis.BroadcastChannel,

@@ -42,8 +42,9 @@ class Post {
   flippedAt = -Infinity; // when `liked` last changed without a tap
   #now;
 
-  constructor(id, now) {
+  constructor(id, now, disabled) {
     this.id = id;
+    this.disabled = disabled;
     this.#now = now;
     const reason = validatePostId(id);
     this.isValid = reason === null;
@@ -71,7 +72,7 @@ class Post {
     const display = count === null ? '' : displayForm(count);
     const likers = this.likers ?? [];
     const [pending, delayed] = [tap !== null, tap?.attempts > 0 || tap?.isHeld === true];
-    return { post: id, liked, count, display, approx: isApproximate(count), hidden, likers, pending, delayed, error };
+    return { post: id, liked, count, display, approx: isApproximate(count), hidden, likers, pending, delayed, error, disabled: [...this.disabled] };
   }
 
   /** Applies a count. While a tap is in flight it is deferred, because it may or may not include the tap. */
@@ -103,7 +104,8 @@ class Post {
 /** All posts of one client. */
 export class Posts {
   focus = new Set(); // the ids of the posts in focus, oldest first
-  extras = new Set(); // the union of all posts' extras; never shrinks
+  extras = new Set(); // the union of all posts' extras
+  disabled = new Set(); // the features that the nodes have disabled
   #byId = new Map();
   #now;
 
@@ -114,7 +116,7 @@ export class Posts {
   /** Returns a post, and creates it on first use. */
   get(given) {
     const id = `${given ?? ''}`; // numbers are valid ids too
-    if (!this.#byId.has(id)) this.#byId.set(id, new Post(id, this.#now));
+    if (!this.#byId.has(id)) this.#byId.set(id, new Post(id, this.#now, this.disabled));
     return this.#byId.get(id);
   }
 

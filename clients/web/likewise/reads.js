@@ -10,9 +10,9 @@ const SMALL_BATCH_MAX = 50; // with comments or likers
 const FOLLOWS_MAX = 500;
 const SIGNING_KEY_RETRIES = 30; // lookups while a node lacks the token's signing key; about as long as a tap waits
 
-/** Returns the `with` parameter that requests the extras of these posts, or '' if they have none. */
+/** Returns the `with` parameter that requests the enabled extras of these posts, or '' if they have none. */
 function extrasParameter(posts, separator, more = []) {
-  const all = new Set(posts.flatMap((post) => [...post.extras, ...more]));
+  const all = new Set(posts.flatMap((post) => [...post.extras, ...more].filter((extra) => !post.disabled.has(extra))));
   return all.size > 0 ? `${separator}with=${[...all]}` : '';
 }
 

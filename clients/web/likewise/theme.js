@@ -21,6 +21,7 @@ export const WORDS = {
   signIn: 'Sign in to write a comment.',
   needsAccount: 'Only people with an account can write comments.',
   closed: 'Comments are turned off.',
+  disabled: 'Comments are turned off on this site.',
   write: 'Write a comment',
   send: 'Comment',
   cancel: 'Cancel',

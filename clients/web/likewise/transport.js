@@ -32,7 +32,7 @@ export class Transport {
   #isSocketAnonymous = false; // the last socket was opened without a user
   #closed = false;
 
-  /** `hooks` has the callbacks visitorChanged, signedIn, tokenFetched(isSocketAnonymous) and regionRecovered. */
+  /** `hooks` has the callbacks visitorChanged, signedIn, tokenFetched(isSocketAnonymous), regionRecovered and disabled(problem). */
   constructor(options, regions, hooks) {
     this.#options = options;
     this.#regions = regions;
@@ -260,6 +260,7 @@ export class Transport {
     const wait = sanitizeDelay(received.get('Retry-After') * 1_000);
     if (status >= 500) this.#regions.failed(base, wait);
     else if (this.#regions.succeeded(base)) this.#hooks.regionRecovered();
+    if (body.feature) this.#hooks.disabled(body);
     // Rate limiting is no reason to fail over to another region.
     if (status === 429 && !hasOwnLimit) this.#regions.throttle(base, wait);
     // `Date` has whole seconds, and is stale in a cached response. Round up, so that no tap appears too old.

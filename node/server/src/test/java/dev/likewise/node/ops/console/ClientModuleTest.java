@@ -141,6 +141,11 @@ class ClientModuleTest {
         return testsOf("likers");
     }
 
+    @TestFactory
+    Stream<DynamicTest> disabledFeaturesAreReportedAndNotRequestedAgain() {
+        return testsOf("features");
+    }
+
     @Test
     void eachModuleOfThePackageIsServed() throws IOException {
         Path folder = Repository.ROOT.resolve("clients/web/likewise");

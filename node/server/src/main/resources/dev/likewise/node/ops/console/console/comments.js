@@ -39,7 +39,9 @@ export function makeComments() {
     "div",
     { className: "talk" },
     h("div", { className: "row" }, who, "in", where, h("span", { className: "push" }), reactions),
-    h("form", { className: "row", onsubmit }, words, h("button", { text: "Send" })),
+    model.hasComments
+      ? h("form", { className: "row", onsubmit }, words, h("button", { text: "Send" }))
+      : h("p", { text: "Comments are turned off. To try them, add comments to the setting features." }),
     statusLine,
     h("div", { className: "sides" }, ...[...columns.values()].map(({ element }) => element)),
     h("p", { className: "muted legend", text: "Highlighted: the regions differ. Partition one, write on both sides, then heal the partition." }),
@@ -63,7 +65,7 @@ async function poll(region) {
   const { post } = model;
   const [likes, page, names] = await Promise.all([
     node[region].get(`/v1/posts/${id(post)}/likes?with=reactions`),
-    node[region].get(`/v1/posts/${id(post)}/comments?sort=new&limit=${NEWEST}`),
+    model.hasComments ? node[region].get(`/v1/posts/${id(post)}/comments?sort=new&limit=${NEWEST}`) : { count: 0, comments: [] },
     reactions.firstChild ? null : node[region].get("/v1/reactions"),
   ]);
   if (!reactions.firstChild) reactions.append(...names.reactions.map((name) => h("button", { type: "button", value: name }, emojiOf(name))));
@@ -78,6 +80,7 @@ export function showComments(now) {
     const discussion = now.of[region]?.discussion;
     column.element.hidden = model.from !== "all" && model.from !== region;
     text(column.count, discussion ? plural(discussion.count, "comment") : "\u2013");
+    column.count.hidden = !model.hasComments;
     attribute(column.count, "class", tint(({ count }) => count) || "muted");
     const chips = Object.entries(discussion?.reactions ?? {}).map(([name, count]) =>
       h("span", { className: "chip " + tint((other) => other.reactions[name]) }, emojiOf(name), " " + number(count)),

@@ -100,6 +100,7 @@ async function read() {
   } catch (problem) {
     // The token has changed. The page prompts for the new one after a reload.
     if (problem.needsToken) location.reload();
+    if (problem.feature) return showDisabled(problem);
     failure = "The list cannot be read: " + problem.message;
   }
   reading.busy = false;
@@ -111,6 +112,11 @@ async function read() {
   more.hidden = !failure && !view.cursor;
   empty.hidden = failure !== "" || list.children.length > 0;
   if (list.children.length === 0) timer = setTimeout(read, EMPTY_POLL_MS);
+}
+
+function showDisabled({ message }) {
+  const remedy = h("p", { className: "muted", text: `There is nothing to moderate here, because ${message}.` });
+  document.querySelector("main").replaceChildren(h("section", { className: "empty", role: "status" }, h("h2", { className: "headline", text: "Comments are turned off" }), remedy));
 }
 
 // The second half of a double click would hit the next item, which has moved up.

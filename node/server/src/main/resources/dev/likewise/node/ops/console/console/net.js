@@ -5,13 +5,17 @@ const LIMIT_MS = 5000;
 const WAIT_MS_MAX = 8000;
 const SAFE = ["GET", "HEAD"];
 
-/** An error response from a node, or the reason why the node did not respond. */
+/** An error response from a node, or the reason why the node did not respond. `feature` names a disabled one. */
 export class Problem extends Error {
-  constructor(status, detail, type) {
+  constructor(status, detail, feature) {
     super(detail);
     this.status = status;
-    /** Whether another token could make the request succeed. */
-    this.needsToken = (status === 401 || status === 403) && type !== "/problems/feature-disabled";
+    this.feature = feature;
+  }
+
+  /** Whether another token could help. */
+  get needsToken() {
+    return [401, 403].includes(this.status) && !this.feature;
   }
 }
 
@@ -57,7 +61,7 @@ export function clientFor(prefix) {
     }
     const signedIn = response.headers.get("Likewise-Caller");
     if (signedIn) caller = Object.fromEntries(new URLSearchParams(signedIn));
-    if (!response.ok) throw new Problem(response.status, json(content).detail ?? response.statusText, json(content).type);
+    if (!response.ok) throw new Problem(response.status, json(content).detail ?? response.statusText, json(content).feature);
     return content;
   }
   const call = async (method, path, options) => json(await send(method, path, options));

@@ -28,6 +28,7 @@ export async function start() {
   addEventListener("hashchange", applyFragment);
   const { settings } = await node[model.regions[0]].get("/v1/admin/config");
   model.insecure = settings.insecure === "true";
+  model.hasComments = settings.features.split(",").includes("comments");
   for (const name of allNodes()) {
     every(() => (Date.now() < model.quickUntil ? QUICK_MS : POLL_MS), () => pollPost(name));
     every(() => 1000, () => pollLinks(name));

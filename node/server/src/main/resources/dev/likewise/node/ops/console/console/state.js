@@ -25,6 +25,7 @@ export const model = {
   /** post, from (a region, or "all"), tab, user. */
   ...fragment(),
   insecure: false,
+  hasComments: false,
   /** By node: its latest responses. By region: those of its entry node. */
   live: {},
   /** The samples of the timeline, oldest first: { at, counts, plain, lag, partitions }. */

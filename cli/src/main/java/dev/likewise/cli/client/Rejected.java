@@ -46,14 +46,14 @@ public final class Rejected extends Failure {
         return problem.status();
     }
 
+    /** Returns the disabled feature that the request needs, or an empty string if it was rejected for another reason. */
+    public String feature() {
+        return problem.feature();
+    }
+
     /** Whether a node has rejected a cursor because another cluster issued it. */
     public static boolean isWrongCluster(Failure failure) {
         return failure instanceof Rejected rejected && rejected.problem.type().equals(WRONG_CLUSTER);
-    }
-
-    /** Whether the request needs a feature that the node's settings do not enable. */
-    public boolean isFeatureDisabled() {
-        return problem.type().equals("feature-disabled");
     }
 
     @Override

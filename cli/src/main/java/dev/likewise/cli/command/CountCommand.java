@@ -56,12 +56,6 @@ public final class CountCommand extends ClientCommand {
 
     private static final String UNAVAILABLE = "unavailable";
 
-    /** What to request, in order of preference, because a node may have comments, viewers or both disabled. */
-    private static final List<List<Detail>> OPTIONAL_DETAILS = List.of(
-            List.of(Detail.REACTIONS, Detail.COMMENTS, Detail.VIEWERS),
-            List.of(Detail.REACTIONS, Detail.COMMENTS),
-            List.of(Detail.REACTIONS, Detail.VIEWERS));
-
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
 
@@ -90,7 +84,7 @@ public final class CountCommand extends ClientCommand {
         List<String> names = checkPosts(posts);
         follows.forEach(user -> checkId("--follows", user));
         NodeResponse<Map<String, PostLikes>> lookup = urls.nearest(identity).call(node -> {
-            NodeResponse<Map<String, PostLikes>> found = lookup(node, names, output);
+            NodeResponse<Map<String, PostLikes>> found = lookup(node, names, details(output));
             stalenessWarning(node, found.value().get(names.get(0))).ifPresent(output::warning);
             return found;
         });
@@ -105,28 +99,29 @@ public final class CountCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    private NodeResponse<Map<String, PostLikes>> lookup(NodeClient node, List<String> names, Output output) {
-        if (output.isQuiet() && !output.isJson()) {
-            return lookup(node, names, List.of());
-        }
-        for (List<Detail> details : OPTIONAL_DETAILS) {
+    /** Omits comments and viewers if the node has disabled them, because the user has not asked for them. */
+    private NodeResponse<Map<String, PostLikes>> lookup(NodeClient node, List<String> names, List<Detail> details) {
+        while (true) {
             try {
-                return lookup(node, names, details);
+                return node.lookup(names, follows, details.toArray(Detail[]::new));
             } catch (Rejected e) {
-                if (!e.isFeatureDisabled()) {
+                if (!details.removeIf(
+                        detail -> detail != Detail.SAMPLE && detail.name().equalsIgnoreCase(e.feature()))) {
                     throw e;
                 }
             }
         }
-        return lookup(node, names, List.of(Detail.REACTIONS));
     }
 
-    private NodeResponse<Map<String, PostLikes>> lookup(NodeClient node, List<String> names, List<Detail> details) {
-        List<Detail> all = new ArrayList<>(details);
-        if (showsLikers()) {
-            all.add(Detail.SAMPLE);
+    private List<Detail> details(Output output) {
+        List<Detail> details = new ArrayList<>();
+        if (output.isJson() || !output.isQuiet()) {
+            details.addAll(List.of(Detail.REACTIONS, Detail.COMMENTS, Detail.VIEWERS));
         }
-        return node.lookup(names, follows, all.toArray(Detail[]::new));
+        if (showsLikers()) {
+            details.add(Detail.SAMPLE);
+        }
+        return details;
     }
 
     private boolean showsLikers() {

@@ -381,7 +381,7 @@ public final class ImportCommand extends ClientCommand {
     private int transfer(Dump dump, long dumpedMicros, List<CellNodes> nodes, List<String> names, Output output) {
         long start = shell.time().nanos();
         Transfer transfer = new Transfer(dump, shell.time(), timeoutOr(TIMEOUT), output);
-        transfer.requireDeclaredRelations(nodes.get(0));
+        transfer.requireAcceptedRelations(nodes.get(0));
         transfer.findOrphans(
                 nodes.get(0),
                 orphan -> reject(

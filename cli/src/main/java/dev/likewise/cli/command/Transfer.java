@@ -124,8 +124,8 @@ final class Transfer {
         }
     }
 
-    /** Throws the node's rejection if it does not declare a relation in the file. It writes nothing. */
-    void requireDeclaredRelations(CellNodes node) {
+    /** Throws the node's rejection if a relation in the file is undeclared or disabled. It writes nothing. */
+    void requireAcceptedRelations(CellNodes node) {
         dump.examplesOfRelations().forEach(example -> submit(node, List.of(example), true, OptionalLong.empty()));
     }
 

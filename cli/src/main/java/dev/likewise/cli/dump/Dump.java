@@ -178,7 +178,7 @@ public final class Dump implements AutoCloseable {
                 firstLikeWithoutAction = row.line();
             }
         }
-        if (line.relation().isNamed() && firstOfRelation.size() < RELATIONS_MAX) {
+        if (line.relation() != Relation.LIKE && firstOfRelation.size() < RELATIONS_MAX) {
             firstOfRelation.putIfAbsent(line.relation(), entry);
         }
         undated += LineParser.hasDate(row) ? 0 : 1;
@@ -220,7 +220,7 @@ public final class Dump implements AutoCloseable {
                 List.copyOf(samples));
     }
 
-    /** Returns one entry of each named relation in the file. */
+    /** Returns one entry of each relation in the file, except for likes. */
     public List<Entry> examplesOfRelations() {
         return List.copyOf(firstOfRelation.values());
     }

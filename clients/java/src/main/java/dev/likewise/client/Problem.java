@@ -14,8 +14,9 @@ import java.time.Duration;
  * @param detail the cause and the remedy, for people
  * @param retryAfter how long the server has asked the client to wait; zero if it has not
  * @param requestId the id of the request in the server's logs; empty if the response has none
+ * @param feature such as {@code comments} if the type is {@code feature-disabled}; otherwise empty
  */
-public record Problem(int status, String type, String detail, Duration retryAfter, String requestId)
+public record Problem(int status, String type, String detail, Duration retryAfter, String requestId, String feature)
         implements Serializable {
     /**
      * The {@link #detail} of a response that has none.
@@ -41,7 +42,8 @@ public record Problem(int status, String type, String detail, Duration retryAfte
                 problem.type,
                 text.lines().findFirst().orElse(problem.detail),
                 Http.retryAfter(response).orElse(Duration.ZERO),
-                response.headers().firstValue(Request.ID_HEADER).orElse(""));
+                response.headers().firstValue(Request.ID_HEADER).orElse(""),
+                problem.feature);
     }
 
     /** @param typeField a WebSocket message has the type in another field than an HTTP response */
@@ -52,7 +54,8 @@ public record Problem(int status, String type, String detail, Duration retryAfte
                 type.startsWith("/problems/") ? type.substring("/problems/".length()) : "",
                 json.path("detail").asText(NO_DETAIL),
                 Duration.ZERO,
-                "");
+                "",
+                json.path("feature").asText());
     }
 
     /** Whether the same request may succeed later. */

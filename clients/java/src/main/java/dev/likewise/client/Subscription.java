@@ -73,7 +73,8 @@ public final class Subscription implements AutoCloseable {
 
     /**
      * Returns a future that completes when the subscription has ended. It fails with a {@link RejectedException} if the
-     * cluster rejects the ids or the token, or with the exception that the listener has thrown. Both are also logged.
+     * cluster rejects the ids or the token or has disabled relations, or with the exception that the listener has
+     * thrown. Both are also logged.
      */
     public CompletableFuture<Void> done() {
         return done.copy();

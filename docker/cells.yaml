@@ -17,7 +17,7 @@ x-node: &node
   <<: *container
   command:
     - node
-    - --features=likes,comments,relations,sample,trending,viewers
+    - --features=all
     - --auth=jwt
     - --jwt-secret-file=/run/secrets/jwt
     - --admin-credentials-file=/run/secrets/admin
@@ -35,7 +35,7 @@ x-gateway: &gateway
   <<: *container
   command:
     - gateway
-    - --features=likes,comments,relations,sample,trending,viewers
+    - --features=all
     - --auth=jwt
     - --jwt-secret-file=/run/secrets/jwt
     - --admin-credentials-file=/run/secrets/admin

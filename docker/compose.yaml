@@ -6,7 +6,7 @@ x-node: &node
   image: ${LIKEWISE_IMAGE:-likewise}
   command:
     - node
-    - --features=likes,comments,relations,sample,trending,viewers
+    - --features=all
     - --auth=jwt
     - --jwt-secret-file=/run/secrets/jwt
     - --admin-credentials-file=/run/secrets/admin

@@ -18,7 +18,6 @@ import dev.likewise.client.LikewiseException;
 import dev.likewise.client.NodeClient;
 import dev.likewise.client.Tap;
 import dev.likewise.node.api.Faults.LinkFault;
-import dev.likewise.node.config.FeatureSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -278,7 +277,7 @@ public final class DevCommand extends BaseCommand {
                                     cluster.nodes(old).get(k).gossip())
                     + " --http 127.0.0.1:" + free.http(k) + " --admin 127.0.0.1:" + free.admin(k)
                     + " --gossip 127.0.0.1:" + free.gossip(k)
-                    + " --features " + settings.getOrDefault("features", FeatureSettings.ALL.text()));
+                    + " --features " + settings.getOrDefault("features", "all"));
         }
         lines.add(Shell.program() + " cells split --into " + fresh + " --admin "
                 + cluster.nodes(old).get(0).admin()

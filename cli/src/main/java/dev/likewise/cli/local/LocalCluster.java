@@ -16,7 +16,6 @@ import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
-import dev.likewise.node.config.FeatureSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.VisitorTokens;
@@ -220,7 +219,7 @@ final class LocalCluster implements AutoCloseable {
     /** Enables all features. Adds visitors, unless the user has chosen an {@code auth} without them, which would reject their key. */
     private Map<String, String> settingsWithDefaults() {
         Map<String, String> all = new TreeMap<>(settings);
-        all.putIfAbsent("features", FeatureSettings.ALL.text());
+        all.putIfAbsent("features", "all");
         all.putIfAbsent("auth", defaultAuth(settings));
         if (all.get("auth").contains("visitor")) {
             all.computeIfAbsent("visitor-key-file", name -> visitorKey().toString());

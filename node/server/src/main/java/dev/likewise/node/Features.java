@@ -224,7 +224,7 @@ public final class Features {
         return features;
     }
 
-    /** Returns the features that nodes and gateways have in common. */
+    /** Returns the features that run unchanged on nodes and gateways. Most new features belong here. */
     private static List<Feature> common(SharedServices shared) {
         Optional<InetSocketAddress> redis = shared.services().settings().ports().redis();
         LiveFeature live = new LiveFeature(shared);

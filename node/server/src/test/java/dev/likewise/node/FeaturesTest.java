@@ -16,7 +16,6 @@ import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.SocketClient;
 import dev.likewise.node.testing.TestNodes;
 import dev.likewise.node.testing.TestSettings;
-import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -47,14 +46,19 @@ class FeaturesTest {
     }
 
     @Test
-    void testsEnableEveryFeature() {
-        assertThat(LenientSettings.ALL_FEATURES).isEqualTo(FeatureSettings.ALL.text());
+    void allEnablesEveryFeature() {
+        assertThat(GatewayConfig.of("us")
+                        .with("features", "all")
+                        .api()
+                        .features()
+                        .enabled())
+                .containsExactly(FeatureName.values());
     }
 
     @Test
     void misspelledFeatureIsRejectedWithTheValidNames() {
         assertThatThrownBy(() -> GatewayConfig.of("us").with("features", "likes,coments"))
-                .hasMessageContainingAll("features: 'coments'", "likes or comments or relations");
+                .hasMessageContainingAll("features: 'coments'", "all, or some of likes, ", "comments");
     }
 
     /** Also shows that no feature needs another. */

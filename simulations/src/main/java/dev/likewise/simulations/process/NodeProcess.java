@@ -1,6 +1,5 @@
 package dev.likewise.simulations.process;
 
-import dev.likewise.node.config.FeatureSettings;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -138,7 +137,7 @@ public final class NodeProcess implements AutoCloseable {
         }
         arguments.addAll(List.of("--region=" + region, "--http=" + host + ":" + http, "--admin=" + host + ":" + admin));
         if (settings.stream().noneMatch(setting -> setting.startsWith("--features"))) {
-            arguments.add("--features=" + FeatureSettings.ALL.text());
+            arguments.add("--features=all");
         }
         arguments.addAll(settings);
         Path log = home.resolve(name + ".log");

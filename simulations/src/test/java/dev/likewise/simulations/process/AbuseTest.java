@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.http.auth.DevelopmentToken;
-import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
 import java.io.IOException;
@@ -118,7 +117,7 @@ class AbuseTest {
         String admin = HOST + ":" + NodeProcess.freePort(HOST);
         List<String> command = new ArrayList<>(List.of("gateway", "--region=us", "--http=" + http, "--admin=" + admin));
         command.addAll(List.of("--redis=" + HOST + ":" + redisPort, "--cell-url=main=" + node.adminUrl()));
-        command.add("--features=" + LenientSettings.ALL_FEATURES);
+        command.add("--features=all");
         command.addAll(access);
         node.start(List.of());
         try (ChildProcess gateway = ChildProcess.run(home.resolve("gateway.log"), SMALL, command)) {

@@ -9,11 +9,8 @@ import java.util.stream.Stream;
  * of one of these settings overrides it. They also enable all features.
  */
 public final class LenientSettings {
-    /** The value of the setting {@code features} that enables everything. */
-    public static final String ALL_FEATURES = "likes,comments,relations,sample,trending,viewers";
-
     public static final Map<String, String> NODE = Map.of(
-            "features", ALL_FEATURES,
+            "features", "all",
             "pause-threshold", "30s",
             "link-timeout", "30s",
             "forward-timeout", "30s",
@@ -21,7 +18,7 @@ public final class LenientSettings {
             "disk-free-percent-min", "0");
 
     public static final Map<String, String> GATEWAY =
-            Map.of("features", ALL_FEATURES, "pause-threshold", "30s", "link-timeout", "30s");
+            Map.of("features", "all", "pause-threshold", "30s", "link-timeout", "30s");
 
     private LenientSettings() {}
 

@@ -22,9 +22,6 @@ public record FeatureSettings(
                         + " replicated, exported and erased.")
         List<FeatureName> enabled) {
 
-    /** Enables everything. */
-    public static final FeatureSettings ALL = new FeatureSettings(List.of(FeatureName.values()));
-
     public FeatureSettings {
         enabled = union(enabled, FeatureName.LIKES);
     }

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  *     {@code type}
  */
 record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
+    /** Stands for every constant in a list of enum constants. */
+    private static final String ALL = "all";
+
     /** Defaults that depend on the machine. */
     private static final Map<String, Long> MACHINE_DEFAULTS = machineDefaults();
 
@@ -122,16 +125,24 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         if (setting.pattern().equals(Setting.ID)) {
             return "1 to 32 of the characters a-z, 0-9 and '-'";
         }
+        if (type.isEnum() && isRepeatable()) {
+            return ALL + ", or some of " + String.join(", ", constants());
+        }
         return EXPECTED_BY_TYPE.getOrDefault(type, pattern().replace("|", " or "));
     }
 
     /** An enum without a pattern allows all of its constants. */
     private String pattern() {
-        return type.isEnum() && setting.pattern().isEmpty()
-                ? String.join(
-                        "|",
-                        Stream.of(type.getEnumConstants()).map(this::format).toList())
-                : setting.pattern();
+        return type.isEnum() && setting.pattern().isEmpty() ? String.join("|", constants()) : setting.pattern();
+    }
+
+    private List<String> constants() {
+        return Stream.of(type.getEnumConstants()).map(this::format).toList();
+    }
+
+    /** Returns the values that one word of a repeatable setting stands for. */
+    Stream<String> expand(String word) {
+        return type.isEnum() && word.equals(ALL) ? constants().stream() : Stream.of(word);
     }
 
     private Units units() {

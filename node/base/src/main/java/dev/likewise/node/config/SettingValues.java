@@ -110,6 +110,7 @@ final class SettingValues {
                     .flatMap(value -> Stream.of(value.split(",")))
                     .map(String::strip)
                     .filter(value -> !value.isEmpty())
+                    .flatMap(item::expand)
                     .map(value -> parse(item, value, given.origin()))
                     .toList();
         }

@@ -12,6 +12,7 @@ import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.config.CorsOrigin;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.config.FeatureSettings;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.Limits.Timeouts;
@@ -70,7 +71,7 @@ public final class TestSettings {
     public static ApiSettings usual() {
         return replace(
                 ApiSettings.DEFAULT,
-                FeatureSettings.ALL,
+                new FeatureSettings(List.of(FeatureName.values())),
                 ports(FREE, FREE, List.of()),
                 serving(2, 64, SERVING.eventsFollowersMax()),
                 QUICK,

@@ -23,12 +23,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -124,9 +127,38 @@ final class Transfer {
         }
     }
 
-    /** Throws the node's rejection if a relation in the file is undeclared or disabled. It writes nothing. */
+    /** Fails if a relation in the file is undeclared or disabled, and names all disabled features. It writes nothing. */
     void requireAcceptedRelations(CellNodes node) {
-        dump.examplesOfRelations().forEach(example -> submit(node, List.of(example), true, OptionalLong.empty()));
+        Set<String> disabled = new TreeSet<>();
+        for (Dump.Entry example : dump.examplesOfRelations()) {
+            try {
+                submit(node, List.of(example), true, OptionalLong.empty());
+            } catch (Rejected e) {
+                if (e.feature().isEmpty()) {
+                    throw e;
+                }
+                disabled.add(e.feature());
+            }
+        }
+        if (!disabled.isEmpty()) {
+            throw Failure.rejected("the file has records of disabled features: add " + String.join(",", disabled)
+                    + " to the setting features on every node and gateway" + howToOmit(disabled));
+        }
+    }
+
+    /** Names each record type, because a filter that keeps only likes would also drop blocks and hidden counts. */
+    private String howToOmit(Set<String> features) {
+        Map<Boolean, List<DumpLine>> omitted = dump.examplesOfRelations().stream()
+                .map(Dump.Entry::line)
+                .collect(Collectors.partitioningBy(line -> features.contains(line.feature())));
+        if (omitted.get(false).isEmpty()) {
+            return "";
+        }
+        return omitted.get(true).stream()
+                .map(line -> " --where 'record_type!=" + line.recordType() + "'")
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining("", ", or import the rest with", ""));
     }
 
     /**

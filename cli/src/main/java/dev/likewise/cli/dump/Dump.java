@@ -178,7 +178,7 @@ public final class Dump implements AutoCloseable {
                 firstLikeWithoutAction = row.line();
             }
         }
-        if (line.relation() != Relation.LIKE && firstOfRelation.size() < RELATIONS_MAX) {
+        if (firstOfRelation.size() < RELATIONS_MAX) {
             firstOfRelation.putIfAbsent(line.relation(), entry);
         }
         undated += LineParser.hasDate(row) ? 0 : 1;
@@ -220,7 +220,7 @@ public final class Dump implements AutoCloseable {
                 List.copyOf(samples));
     }
 
-    /** Returns one entry of each relation in the file, except for likes. */
+    /** Returns one entry of each relation in the file. */
     public List<Entry> examplesOfRelations() {
         return List.copyOf(firstOfRelation.values());
     }

@@ -32,7 +32,9 @@ class OnlyLikesCommandsTest {
 
     private static void assertNamesTheSetting(CommandRun run, String feature) {
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REJECTED);
-        assertThat(run.err()).contains("features=likes," + feature).doesNotContain("token", "scope");
+        assertThat(run.err())
+                .contains("add " + feature + " to the setting features")
+                .doesNotContain("token", "scope");
     }
 
     @Test
@@ -59,6 +61,34 @@ class OnlyLikesCommandsTest {
     }
 
     @Test
+    void importNamesAllDisabledFeaturesAndAFilterThatKeepsEverythingElse() throws IOException {
+        Path file = Files.writeString(dir.resolve("dump.ndjson"), """
+                {"post":"p","user":"ann","date":"2020-09-13T12:26:40Z"}
+                {"post":"p","date":"2020-09-13T12:26:40Z","record_type":"hide_count"}
+                {"post":"p","user":"ann","date":"2020-09-13T12:26:40Z","record_type":"relation:votes"}
+                {"post":"p","user":"ann","date":"2020-09-13T12:26:40Z","record_type":"comment",\
+                "record_key":"0174876e-8000-7000-8000-000000000000",\
+                "record_value":"{\\"status\\":\\"visible\\",\\"text\\":\\"Hello\\"}"}
+                {"post":"p","user":"bob","date":"2020-09-13T12:26:41Z","record_type":"comment_like",\
+                "record_key":"0174876e-8000-7000-8000-000000000000"}
+                """);
+        try (Forum forum = onlyLikes()) {
+            CommandRun rejected = forum.run("import", file.toString());
+            assertNamesTheSetting(rejected, "comments,relations");
+
+            String advice = rejected.err()
+                    .substring(rejected.err().indexOf("--where"))
+                    .strip()
+                    .replace("'", "");
+            CommandRun rest = forum.run("import", (file + " " + advice).split(" "));
+            assertThat(rest.exitCode()).as(rest.toString()).isZero();
+            assertThat(forum.lines())
+                    .hasSize(2)
+                    .anyMatch(line -> line.toString().contains("hide_count"));
+        }
+    }
+
+    @Test
     void javaClientReportsTheFeatureWithoutRetrying() {
         List<Attempt> attempts = new CopyOnWriteArrayList<>();
         try (Forum forum = onlyLikes();
@@ -69,13 +99,13 @@ class OnlyLikesCommandsTest {
                         .build();
                 Subscription shares = client.watch("shares", List.of("p1"), count -> {})) {
             assertThatThrownBy(() -> client.as("ann").comments("p1").add("Hello"))
-                    .hasMessageContaining("features=likes,comments")
+                    .hasMessageContaining("add comments to the setting features")
                     .isInstanceOfSatisfying(
                             RejectedException.class,
                             e -> assertThat(e.problem().feature()).isEqualTo("comments"));
             assertThatThrownBy(shares.done()::join)
                     .cause()
-                    .hasMessageContainingAll("the subscription", "features=likes,relations")
+                    .hasMessageContainingAll("the subscription", "add relations to the setting features")
                     .isInstanceOfSatisfying(
                             RejectedException.class,
                             e -> assertThat(e.problem().feature()).isEqualTo("relations"));

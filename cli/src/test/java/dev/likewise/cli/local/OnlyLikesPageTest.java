@@ -90,8 +90,8 @@ class OnlyLikesPageTest {
             assertThat((List<?>) browser.script("return warnings.sort()"))
                     .map(Object::toString)
                     .satisfiesExactly(
-                            warning -> assertThat(warning).contains("features=likes,comments"),
-                            warning -> assertThat(warning).contains("features=likes,sample"));
+                            warning -> assertThat(warning).contains("add comments to the setting features"),
+                            warning -> assertThat(warning).contains("add sample to the setting features"));
             browser.assertAccessible("elements");
         }
     }
@@ -133,7 +133,7 @@ class OnlyLikesPageTest {
         browser.open(URI.create(node.text("admin") + "/moderation"));
 
         browser.awaitText("main h2", "Comments are turned off");
-        assertThat(browser.find("main").getText()).contains("features=likes,comments");
+        assertThat(browser.find("main").getText()).contains("add comments to the setting features");
         assertThat(browser.all("form, main button, main a")).isEmpty();
         browser.assertAccessible("moderation");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.config.FeatureSettings;
 import dev.likewise.node.config.GatewayConfig;
@@ -101,7 +102,8 @@ class FeaturesTest {
             HttpResponse<String> response = node.get(target);
 
             assertThat(response.statusCode()).isEqualTo(403);
-            assertThat(response.body()).contains(DISABLED, "\"feature\":\"" + feature, "features=likes," + feature);
+            assertThat(response.body())
+                    .contains(DISABLED, "\"feature\":\"" + feature, "add " + feature + " to the setting features");
         }
     }
 
@@ -111,12 +113,12 @@ class FeaturesTest {
                 SocketClient socket = SocketClient.of(node, "ann");
                 RedisSocket redis = new RedisSocket(node.startRedis().address().orElseThrow())) {
             socket.send("{\"type\":\"subscribe\",\"posts\":[\"p\"],\"with\":[\"comments\"]}");
-            assertThat(socket.until("error").toString()).contains(DISABLED, "features=likes,comments");
+            assertThat(socket.until("error").toString()).contains(DISABLED, "add comments to the setting features");
             socket.send("{\"type\":\"subscribe\",\"relation\":\"shares\",\"targets\":[\"p\"]}");
-            assertThat(socket.until("error").toString()).contains(DISABLED, "features=likes,relations");
+            assertThat(socket.until("error").toString()).contains(DISABLED, "add relations to the setting features");
             assertThat(redis.send("SADD ~saves:p ann\n").line())
                     .startsWith("-ERR")
-                    .contains("features=likes,relations");
+                    .contains("add relations to the setting features");
 
             socket.subscribe("p");
             assertThat(redis.send("SADD p ann\n").line()).isEqualTo(":1");
@@ -133,7 +135,7 @@ class FeaturesTest {
                 """;
         try (RunningNode onlyLikes = TestNodes.withOnlyLikes();
                 RunningNode all = new RunningNode()) {
-            assertThat(importLine(onlyLikes, line).body()).contains(DISABLED, "features=likes,comments");
+            assertThat(importLine(onlyLikes, line).body()).contains(DISABLED, "add comments to the setting features");
             assertThat(importLine(all, line).statusCode()).isEqualTo(200);
             assertThat(all.get("/v1/posts/p/comments").body()).contains("Hello");
         }
@@ -172,9 +174,11 @@ class FeaturesTest {
     }
 
     private static String get(String url) throws Exception {
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+        return send(HttpRequest.newBuilder(URI.create(url))).body();
+    }
+
+    private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+        return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
     @Slow
@@ -230,6 +234,27 @@ class FeaturesTest {
 
     @Slow
     @Test
+    void routesOfLikesWorkAtAGatewayWithMoreFeaturesThanItsCell() throws Exception {
+        try (TestCells cells = new TestCells(dir)) {
+            Node node = cells.cell("a", config -> config.with("features"), "us").get("us");
+            TestCluster.tap(node, "p", "ann", true).join();
+            TestCluster.write(node, RegisterKey.hideCount("p"), true).join();
+            String gateway =
+                    "http://127.0.0.1:" + cells.gateway("us").httpAddress().getPort();
+
+            HttpResponse<String> likers =
+                    send(HttpRequest.newBuilder(URI.create(gateway + "/v1/posts/p/likers?user=bob")));
+            assertThat(likers.statusCode()).as(likers.body()).isEqualTo(200);
+            assertThat(likers.body()).doesNotContain("ann");
+            HttpResponse<String> warmed = send(HttpRequest.newBuilder(URI.create(gateway + "/v1/posts:warm?user=bob"))
+                    .header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"posts\":[\"p\"]}")));
+            assertThat(warmed.statusCode()).as(warmed.body()).isEqualTo(200);
+        }
+    }
+
+    @Slow
+    @Test
     void gatewayPassesOnThatItsCellHasDisabledAFeature() throws Exception {
         try (TestCells cells = new TestCells(dir)) {
             cells.cell("a", config -> config.with("features"), "us");
@@ -240,8 +265,7 @@ class FeaturesTest {
                     "/v1/posts/p/comments",
                     "/v1/trending",
                     "/v1/likes?posts=p&with=comments",
-                    "/v1/likes?posts=p&with=viewers",
-                    "/v1/likes?posts=p&with=sample")) {
+                    "/v1/likes?posts=p&with=viewers")) {
                 assertThat(get(gateway + target)).as(target).contains(DISABLED, "\"feature\":");
             }
         }

@@ -2,7 +2,6 @@ package dev.likewise.node.api;
 
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.FeatureName;
-import dev.likewise.node.config.FeatureSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -62,13 +61,17 @@ public class ServiceException extends RuntimeException {
                 .shed(share ? ShedReason.RATE : ShedReason.BUDGET);
     }
 
-    /** Returns the error for a request that needs a feature which the settings do not enable. */
-    public static ServiceException featureDisabled(FeatureName feature, FeatureSettings settings) {
+    /**
+     * Returns the error for a request that needs a disabled feature. It does not list the enabled ones, because the
+     * process that relays it may have others.
+     */
+    public static ServiceException featureDisabled(FeatureName feature) {
+        String name = feature.label();
         return new ServiceException(
                         ErrorCode.FEATURE_DISABLED,
-                        "the feature " + feature.label() + " is disabled (expected: the setting features="
-                                + settings.with(feature).text() + " on every node and gateway)")
-                .withDetail("feature", feature.label());
+                        "the feature " + name + " is disabled: add " + name
+                                + " to the setting features on every node and gateway")
+                .withDetail("feature", name);
     }
 
     /** Throws {@link #of(Rejection)} if a budget has rejected the client. */

@@ -2,9 +2,7 @@ package dev.likewise.node.config;
 
 import static dev.likewise.node.config.Agreement.VALUE;
 
-import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,11 +21,7 @@ public record FeatureSettings(
         List<FeatureName> enabled) {
 
     public FeatureSettings {
-        enabled = union(enabled, FeatureName.LIKES);
-    }
-
-    private static List<FeatureName> union(Collection<FeatureName> names, FeatureName added) {
-        return Stream.concat(names.stream(), Stream.of(added))
+        enabled = Stream.concat(enabled.stream(), Stream.of(FeatureName.LIKES))
                 .distinct()
                 .sorted()
                 .toList();
@@ -35,15 +29,5 @@ public record FeatureSettings(
 
     public boolean has(FeatureName feature) {
         return enabled.contains(feature);
-    }
-
-    /** Returns these features and one more. */
-    public FeatureSettings with(FeatureName feature) {
-        return new FeatureSettings(union(enabled, feature));
-    }
-
-    /** Returns the value of the setting, such as {@code likes,comments}. */
-    public String text() {
-        return enabled.stream().map(FeatureName::label).collect(Collectors.joining(","));
     }
 }

@@ -78,7 +78,7 @@ public final class CellResponses {
                 .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 
-    static boolean is(Throwable failure, ErrorCode type) {
+    public static boolean is(Throwable failure, ErrorCode type) {
         return cause(failure) instanceof ServiceException problem && problem.code() == type;
     }
 

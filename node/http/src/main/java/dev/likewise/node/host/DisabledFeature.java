@@ -2,7 +2,6 @@ package dev.likewise.node.host;
 
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.FeatureName;
-import dev.likewise.node.config.FeatureSettings;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Route;
@@ -13,7 +12,7 @@ import java.util.List;
  * Takes the place of a feature that the settings do not enable. The feature is never started and sees no changes, and
  * each of its routes responds with the setting that would enable it.
  */
-record DisabledFeature(FeatureName name, FeatureSettings settings, Feature feature) implements Feature {
+record DisabledFeature(FeatureName name, Feature feature) implements Feature {
     @Override
     public List<RouteSpec> routes() {
         return rejecting(feature.routes());
@@ -42,7 +41,7 @@ record DisabledFeature(FeatureName name, FeatureSettings settings, Feature featu
         /** Rejects a request before its body is read, so that its size does not cause another error first. */
         @Override
         public void admit(Request request) {
-            throw ServiceException.featureDisabled(name, settings);
+            throw ServiceException.featureDisabled(name);
         }
 
         @Override

@@ -51,7 +51,7 @@ public record Services(
         LongSupplier nanos) {
     /** Returns a feature if the settings enable it, and otherwise a substitute that only rejects its requests. */
     public Feature ifEnabled(FeatureName name, Feature feature) {
-        return isEnabled(name) ? feature : new DisabledFeature(name, settings.features(), feature);
+        return isEnabled(name) ? feature : new DisabledFeature(name, feature);
     }
 
     public boolean isEnabled(FeatureName feature) {
@@ -65,7 +65,7 @@ public record Services(
      */
     public void requireEnabled(FeatureName feature) {
         if (!isEnabled(feature)) {
-            throw ServiceException.featureDisabled(feature, settings.features());
+            throw ServiceException.featureDisabled(feature);
         }
     }
 

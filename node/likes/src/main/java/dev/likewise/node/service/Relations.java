@@ -59,7 +59,7 @@ public final class Relations {
      */
     public Relation require(String name) {
         if (!features.has(FeatureName.RELATIONS)) {
-            throw ServiceException.featureDisabled(FeatureName.RELATIONS, features);
+            throw ServiceException.featureDisabled(FeatureName.RELATIONS);
         }
         return find(name)
                 .orElseThrow(() -> ServiceException.field(

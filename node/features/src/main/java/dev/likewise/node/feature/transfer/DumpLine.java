@@ -256,6 +256,11 @@ public record DumpLine(
                 : RecordType.named(recordType, post).relation();
     }
 
+    /** Returns the name that the setting {@code features} must list for a node to import this line. */
+    public String feature() {
+        return RecordType.featureOf(relation()).label();
+    }
+
     public boolean isBase() {
         return baseCount != NO_BASE;
     }

@@ -65,7 +65,8 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
                     view::shards,
                     shared.services().clock().millis());
             importer.addOnly(key -> {
-                shared.services().requireEnabled(featureOf(key.subject().relation()));
+                shared.services()
+                        .requireEnabled(RecordType.featureOf(key.subject().relation()));
                 return shared.followers().mayAdd(key);
             });
             if (!dryRun) {
@@ -77,22 +78,12 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
         });
     }
 
-    /** Returns the feature without which a line would add data that nobody can see or moderate. */
-    private static FeatureName featureOf(Relation relation) {
-        if (relation.holdsComments() || relation.subject() == Relation.IdType.COMMENT_ID) {
-            return FeatureName.COMMENTS;
-        }
-        if (relation == Relation.VIEWERS) {
-            return FeatureName.VIEWERS;
-        }
-        return relation.isNamed() ? FeatureName.RELATIONS : FeatureName.LIKES;
-    }
-
     /** Rejects lines that no route could read afterward, such as those with a misspelled relation. */
     private void requireDeclared(List<DumpLine> lines) {
         for (DumpLine line : lines) {
             Relation relation = line.relation();
             if (relation.isNamed() && shared.relations().declaration(relation).isEmpty()) {
+                shared.services().requireEnabled(FeatureName.RELATIONS);
                 throw new ServiceException(ErrorCode.BAD_REQUEST, "record_type: " + whyUndeclared(relation));
             }
         }

@@ -10,6 +10,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.Payload;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.transfer.DumpValues.CommentValue;
@@ -296,5 +297,16 @@ final class RecordType {
         return location.flatMap(found -> found.relation() == Relation.REPLY ? locations.apply(found.id()) : location)
                 .filter(found -> found.relation() == Relation.COMMENT)
                 .map(Subject::id);
+    }
+
+    /** Returns the feature without which a record of this relation would add data that nobody can see or moderate. */
+    static FeatureName featureOf(Relation relation) {
+        if (relation.subject() == Relation.IdType.COMMENT_ID || relation.element() == Relation.IdType.COMMENT_ID) {
+            return FeatureName.COMMENTS;
+        }
+        if (relation == Relation.VIEWERS) {
+            return FeatureName.VIEWERS;
+        }
+        return relation.isNamed() ? FeatureName.RELATIONS : FeatureName.LIKES;
     }
 }

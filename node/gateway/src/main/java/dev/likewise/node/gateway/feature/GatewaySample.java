@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.feature.sample.Liker;
 import dev.likewise.node.feature.sample.SampleExtra;
@@ -32,7 +33,8 @@ import java.util.concurrent.CompletableFuture;
  * follows, then the other cells, and the first cell last, which has the blocks and chooses among all candidates.
  *
  * <p>Counts are still shown while a cell is unavailable, so a sample then omits what it cannot read or check instead of
- * failing the page. Thread-safe.
+ * failing the page. The same applies to a cell that has disabled samples, because lists of likers use them too.
+ * Thread-safe.
  */
 public final class GatewaySample implements SampleExtra.Source {
     /** The approximate memory of one liker in a reply. */
@@ -103,7 +105,8 @@ public final class GatewaySample implements SampleExtra.Source {
         return cells.request(cell, query.getViewer().isEmpty() ? null : query.getViewer(), read)
                 .thenApply(GatewaySample::parse)
                 .exceptionallyCompose(failure -> {
-                    if (!CellResponses.isUnavailable(failure)) {
+                    if (!CellResponses.isUnavailable(failure)
+                            && !CellResponses.is(failure, ErrorCode.FEATURE_DISABLED)) {
                         return CompletableFuture.failedFuture(failure);
                     }
                     asker.values().markPartial();

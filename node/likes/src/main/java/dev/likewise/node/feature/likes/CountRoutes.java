@@ -3,6 +3,7 @@ package dev.likewise.node.feature.likes;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
@@ -268,10 +269,18 @@ final class CountRoutes {
     void warm(List<String> posts) {
         RegisterReader reader = shared.reader();
         Freshness freshness = services.view().freshness();
-        List<PostExtra> enabled = allExtras.stream()
-                .filter(extra -> services.isEnabled(extra.feature()))
-                .toList();
-        reader.runBlocking(from -> readPage(from, freshness, posts, null, Session.EMPTY, enabled, Client.TRUSTED));
+        for (PostExtra extra : allExtras) {
+            try {
+                services.requireEnabled(extra.feature());
+                reader.runBlocking(
+                        from -> readPage(from, freshness, posts, null, Session.EMPTY, List.of(extra), Client.TRUSTED));
+            } catch (ServiceException e) {
+                // A cell may have disabled more than its gateway. The counts are loaded with the reactions.
+                if (e.code() != ErrorCode.FEATURE_DISABLED) {
+                    throw e;
+                }
+            }
+        }
         posts.forEach(reader::author);
     }
 

@@ -147,7 +147,8 @@ class ClusterHealthTest {
 
             browser.open(URI.create(admin(us) + "/moderation"));
 
-            browser.awaitTrue("document.querySelector('main.queue')?.textContent.includes('features=likes,comments')");
+            browser.awaitTrue(
+                    "document.querySelector('main.queue')?.textContent.includes('add comments to the setting features')");
             browser.open(URI.create("about:blank"));
         }
     }

@@ -23,6 +23,7 @@ import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,8 @@ class UserExportTest {
 
     /** Returns the records without their times, and with single quotes. */
     private static List<String> export(Node node) throws IOException {
+        // A new node claims to have no writes until it has first read its clock.
+        await().until(() -> node.view().freshness().asOf().isAfter(Instant.EPOCH));
         CommandRun run = run(node);
         assertThat(run.exitCode()).as(run.err()).isZero();
         JsonNode document = new ObjectMapper().readTree(run.out());

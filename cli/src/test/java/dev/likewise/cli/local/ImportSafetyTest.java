@@ -183,8 +183,9 @@ class ImportSafetyTest {
 
     @Test
     void anUnlikeRemovesAnOlderLikeButNotANewerOne() throws IOException {
-        forum.ok("import", file("post,user,date\nPOST,ann,2020-01-01\nPOST,bob,2022-01-01\n"));
-        String log = file("post,user,action,date\nPOST,ann,unlike,2021-01-01\nPOST,bob,unlike,2021-01-01\n");
+        // The node soon purges these unlikes, and then rejects older dumps. Those of the other tests are from 2020.
+        forum.ok("import", file("post,user,date\nPOST,ann,2017-01-01\nPOST,bob,2019-01-01\n"));
+        String log = file("post,user,action,date\nPOST,ann,unlike,2018-01-01\nPOST,bob,unlike,2018-01-01\n");
 
         forum.ok("import", log);
 

@@ -223,17 +223,20 @@ class StatusCodesTest {
             running.node.readFault = fault;
         };
         String tap = "/v1/posts/p1/likes?user=u1";
+        // A gateway omits a count that its cells cannot read, and responds with the rest (ADR 0063).
+        int countStatus = ThroughGateway.isOn() ? 200 : 503;
+        String countProblem = ThroughGateway.isOn() ? "" : "not-readable";
         return Stream.of(
                 after("a tap while the node is overloaded", 503, "overloaded", "POST", LIKES, tap, full),
                 after("a tap that cannot be written", 503, "not-writable", "POST", LIKES, tap, shut),
                 after("an unlike that cannot be written", 503, "not-writable", "DELETE", LIKES, tap, shut),
                 after("a tap while the clock is wrong", 503, "clock-rejected", "POST", LIKES, tap, clock),
                 after("a tap whose write fails", 503, "outcome-unknown", "POST", LIKES, tap, failing),
-                after("a count that cannot be read", 503, "not-readable", "GET", LIKES, tap, unreadable),
+                after("a count that cannot be read", countStatus, countProblem, "GET", LIKES, tap, unreadable),
                 after(
                         "counts that cannot be read",
-                        503,
-                        "not-readable",
+                        countStatus,
+                        countProblem,
                         "GET",
                         "/v1/likes",
                         "/v1/likes?posts=p",

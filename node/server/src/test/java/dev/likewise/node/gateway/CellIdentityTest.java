@@ -114,8 +114,8 @@ class CellIdentityTest {
         Node b = nodes.get("b-1");
         Node c = join("c-1", a());
         split(a(), c);
-        // Until it has heard of cell c, cell b takes the node for a guest, as in the next test.
-        await().until(() -> !b.cell().map().rangeOf("c").isEmpty());
+        // Until it has heard of the cutover, cell b takes the node for a guest, as in the next test.
+        await().until(() -> !b.cell().map().committed().rangeOf("c").isEmpty());
 
         Node misdirected = nodes.start(config("c-2", b));
         awaitRejection(misdirected, "correct --peer or --cell");

@@ -56,16 +56,22 @@ public final class HybridClock {
 
     /** Whether this clock is further ahead than drift explains, which means that the wall clock has been set back. */
     public boolean isFarAhead(long wallMicros) {
-        return latest.micros() - limit(wallMicros).micros() > SETBACK_MAX_MICROS;
+        return isFarAhead(latest, wallMicros);
+    }
+
+    private boolean isFarAhead(HybridTimestamp time, long wallMicros) {
+        return time.micros() - limit(wallMicros).micros() > SETBACK_MAX_MICROS;
     }
 
     /**
      * Sets this clock back to the wall clock. The paper, section 4, likewise resets a clock that has left its bounds.
      *
      * @param wallMicros from 0 to {@link HybridTimestamp#MAX_MICROS}
+     * @param announced a timestamp that others rely on; the clock falls below it only if it is far ahead too
      */
-    public void reset(long wallMicros) {
-        latest = HybridTimestamp.ofMicros(wallMicros);
+    public void reset(long wallMicros, HybridTimestamp announced) {
+        HybridTimestamp wall = HybridTimestamp.ofMicros(wallMicros);
+        latest = isFarAhead(announced, wallMicros) ? wall : HybridTimestamp.max(wall, announced);
     }
 
     /** Returns the greatest timestamp that this clock accepts from a session or a peer. */

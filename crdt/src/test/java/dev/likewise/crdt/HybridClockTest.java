@@ -79,8 +79,21 @@ class HybridClockTest {
 
         assertThat(clock.isFarAhead(wall - 1_000_000)).isFalse();
         assertThat(clock.isFarAhead(wall - 1_000_001)).isTrue();
-        clock.reset(50);
+        clock.reset(50, clock.latest());
         assertThat(clock.now(60)).isEqualTo(HybridTimestamp.ofMicros(60));
+    }
+
+    @Test
+    void resetKeepsAnAnnouncedTimestampUnlessItIsFarAhead() {
+        long wall = 10_000_000;
+        HybridTimestamp announced = HybridTimestamp.ofMicros(wall + DRIFT + 1_000_000);
+
+        clock.reset(wall, announced);
+        assertThat(clock.latest()).isEqualTo(announced);
+        clock.reset(wall - 1, announced);
+        assertThat(clock.latest()).isEqualTo(HybridTimestamp.ofMicros(wall - 1));
+        clock.reset(wall, HybridTimestamp.ZERO);
+        assertThat(clock.latest()).isEqualTo(HybridTimestamp.ofMicros(wall));
     }
 
     @Test

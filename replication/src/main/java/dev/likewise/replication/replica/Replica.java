@@ -194,7 +194,7 @@ public final class Replica implements Stepper {
     public StepOutcome step(Now now, List<Input> inputs) {
         StepState step = new StepState(now, state, members, store);
         if (WriteApplier.isPlausible(now.wallMicros()) && rules.resetsClock(clock.isFarAhead(now.wallMicros()))) {
-            clock.reset(now.wallMicros());
+            clock.reset(now.wallMicros(), rules.announcedTime(includedUntil));
             peers.clockReset(clock.limit(now.wallMicros()));
         }
         if (isScanDue(step) && inputs.stream().anyMatch(Input.Proceed.class::isInstance)) {

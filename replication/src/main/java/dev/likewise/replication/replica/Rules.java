@@ -51,6 +51,11 @@ class Rules {
         return farAhead;
     }
 
+    /** Returns the time that a reset of the clock must respect. The clock may have advanced since it was announced. */
+    HybridTimestamp announcedTime(HybridTimestamp includedUntil) {
+        return includedUntil;
+    }
+
     /** Returns the time of a tap that states one. It is the same for every attempt, on every replica. */
     HybridTimestamp statedTime(HybridTimestamp stated, HybridTimestamp now) {
         return stated;

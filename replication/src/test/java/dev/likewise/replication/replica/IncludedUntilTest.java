@@ -49,6 +49,18 @@ class IncludedUntilTest {
     }
 
     @Test
+    void watermarkHoldsIfOnlyTheUncommittedClockIsFarAhead() {
+        HybridTimestamp promised = step(NOON, like()).view().includedUntil();
+        Input lateUnlike =
+                new Input.LocalWrite(RegisterKey.like("post", "user"), false, HybridTimestamp.ZERO, 120 * SECOND);
+        assertThat(step(NOON + 60 * SECOND, lateUnlike).commit()).isEmpty();
+
+        Input like = new Input.LocalWrite(RegisterKey.like("post", "other"), true, HybridTimestamp.ZERO, 0);
+        WriteResult result = step(NOON - SECOND, like).replies().get(0).result();
+        assertThat(result.register().stamp().time()).isEqualTo(promised.next());
+    }
+
+    @Test
     void idleShardWritesItsClockOnceASecond() {
         assertThat(step(NOON, new Input.Tick()).commit()).isPresent();
         assertThat(step(NOON + SECOND / 2, new Input.Tick()).commit()).isEmpty();

@@ -182,6 +182,12 @@ public enum BrokenRule {
             return false;
         }
     }),
+    CLOCK_RESET_BELOW_WATERMARK(new Rules() {
+        @Override
+        HybridTimestamp announcedTime(HybridTimestamp includedUntil) {
+            return HybridTimestamp.ZERO;
+        }
+    }),
     PURGE_UNSTABLE(new Rules() {
         @Override
         boolean isStable(long seq, long cutSeq) {

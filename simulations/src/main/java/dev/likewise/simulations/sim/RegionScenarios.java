@@ -162,6 +162,22 @@ final class RegionScenarios extends Scenarios {
         convergeTo(1);
     }
 
+    @Script("a clock is set back after a tap that wrote nothing; the next like is still stamped above the watermark")
+    void clockSetBackBetweenCommits() {
+        start(Plan.faultFree(2));
+        cluster.like(0, "bob");
+        cluster.run(600);
+        // This unlike is superseded, so it advances the hybrid clock without a commit.
+        cluster.tap(0, "bob", false, 5_000_000);
+        cluster.run(10);
+        // The hybrid clock is then more than a second beyond the drift limit, but the watermark is not.
+        long driftMicros = cluster.world.plan.replicas().maxClockDriftMicros();
+        cluster.world.node(0).clock.setSkew(-driftMicros - 1_300_000);
+        cluster.like(0, "ann");
+        cluster.run(3_000);
+        convergeTo(2);
+    }
+
     @Script("both clocks are a day ahead; they are corrected during a partition, and a node restarts")
     void restartWithCorrectedClocks() {
         start(Plan.faultFree(2));

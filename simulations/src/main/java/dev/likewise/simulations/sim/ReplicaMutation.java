@@ -34,6 +34,8 @@ enum ReplicaMutation implements Mutation {
             BrokenRule.PURGED_ENTRY_BEGINS_AT_ZERO, Detector.scenario("counter-entries-of-an-erased-post")),
     STATED_TIME_IGNORED(BrokenRule.STATED_TIME_IGNORED, Detector.seeds()),
     CLOCK_NEVER_RESET(BrokenRule.CLOCK_NEVER_RESET, Detector.scenario("corrected-clock")),
+    CLOCK_RESET_BELOW_WATERMARK(
+            BrokenRule.CLOCK_RESET_BELOW_WATERMARK, Detector.scenario("clock-set-back-between-commits")),
     PURGE_UNSTABLE(BrokenRule.PURGE_UNSTABLE, Detector.seeds()),
     PURGE_BEFORE_TAP_AGE_LIMIT(BrokenRule.PURGE_BEFORE_TAP_AGE_LIMIT, Detector.seeds()),
     PURGE_WITHOUT_REPORTS(BrokenRule.PURGE_WITHOUT_REPORTS, Detector.seeds(200)),

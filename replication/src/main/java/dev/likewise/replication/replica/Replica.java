@@ -359,7 +359,8 @@ public final class Replica implements Stepper {
         // With an implausible wall clock, taps are rejected and the clock does not advance.
         boolean moves = WriteApplier.isPlausible(wallMicros) && clock.latest().packed() < Long.MAX_VALUE;
         includedUntil = moves ? clock.now(wallMicros) : clock.latest();
-        HybridTimestamp highWater = HybridTimestamp.max(state.clock(), includedUntil);
+        HybridTimestamp highWater =
+                HybridTimestamp.max(HybridTimestamp.max(state.clock(), includedUntil), sink.lastId());
         state = step.nextState(highWater, peers.watermarks.toStore(members, includedUntil))
                 .withForks(forks.tips(), forks.unproven())
                 .withPass(pass.state());

@@ -298,6 +298,11 @@ class Rules {
         return allAreEmpty && allHaveMetAll;
     }
 
+    /** Returns the id of a request for a snapshot, given an upper bound of all earlier ids. */
+    HybridTimestamp snapshotId(HybridTimestamp now, HybridTimestamp used) {
+        return HybridTimestamp.max(now, used.next());
+    }
+
     /** Whether chunks may be merged. */
     boolean mayMerge(boolean allThere) {
         return allThere;

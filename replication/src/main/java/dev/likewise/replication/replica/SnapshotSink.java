@@ -2,6 +2,7 @@ package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.HybridClock;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -82,6 +83,11 @@ final class SnapshotSink {
         requestedTo = done;
     }
 
+    /** Returns the id of the latest request. The shard's stored clock must cover it, so that a restart repeats no id. */
+    HybridTimestamp lastId() {
+        return new HybridTimestamp(id);
+    }
+
     /** True from the first request to the end of the merge. */
     boolean isPending() {
         return metadata != null;
@@ -116,10 +122,12 @@ final class SnapshotSink {
 
     /**
      * Requests the first chunk, with a new id each time. The source may have lost its earlier read snapshot, and chunks
-     * from two read snapshots must never be mixed.
+     * from two read snapshots must never be mixed. The source accepts only increasing ids, so they do not follow a
+     * clock that is set back.
      */
     private void begin(StepState step) {
-        id = clock.now(step.now.wallMicros()).packed();
+        HybridTimestamp used = HybridTimestamp.max(lastId(), step.state.clock());
+        id = rules.snapshotId(clock.now(step.now.wallMicros()), used).packed();
         requestedTo = 0;
         step.stage.add(new StageWrite.Put(id, 0, metadata.toBytes()));
         pull(step);

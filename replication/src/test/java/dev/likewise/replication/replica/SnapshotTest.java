@@ -319,6 +319,23 @@ class SnapshotTest {
         assertThat(cluster.get(A).reader().staged().orElseThrow().id()).isGreaterThan(first);
     }
 
+    @Test
+    void idsIncreaseAcrossACorrectedClockAndARestart() {
+        laggingReplica();
+        cluster.link(A, C);
+        cluster.offsetClock(A, 86_400_000_000L);
+        long first = idOf(askC());
+        cluster.offsetClock(A, 0);
+        cluster.step(A, new Input.Received(C, new Message.SnapshotGone(first)));
+        long second = idOf(askC());
+        cluster.step(A, new Input.Received(C, new Message.SnapshotGone(second)));
+        long third = idOf(askC());
+        cluster.step(A, new Input.Received(C, new Message.SnapshotGone(third)));
+        cluster.restart(A, cluster.get(A)::restart);
+
+        assertThat(List.of(first, second, third, idOf(askC()))).isSorted().doesNotHaveDuplicates();
+    }
+
     private static long idOf(StepOutcome outcome) {
         return messages(outcome).stream()
                 .filter(Message.SnapshotPull.class::isInstance)

@@ -188,6 +188,12 @@ public enum BrokenRule {
             return HybridTimestamp.ZERO;
         }
     }),
+    SNAPSHOT_ID_FOLLOWS_CLOCK(new Rules() {
+        @Override
+        HybridTimestamp snapshotId(HybridTimestamp now, HybridTimestamp used) {
+            return now;
+        }
+    }),
     PURGE_UNSTABLE(new Rules() {
         @Override
         boolean isStable(long seq, long cutSeq) {

@@ -36,6 +36,8 @@ enum ReplicaMutation implements Mutation {
     CLOCK_NEVER_RESET(BrokenRule.CLOCK_NEVER_RESET, Detector.scenario("corrected-clock")),
     CLOCK_RESET_BELOW_WATERMARK(
             BrokenRule.CLOCK_RESET_BELOW_WATERMARK, Detector.scenario("clock-set-back-between-commits")),
+    SNAPSHOT_ID_FOLLOWS_CLOCK(
+            BrokenRule.SNAPSHOT_ID_FOLLOWS_CLOCK, Detector.scenario("snapshot-after-a-corrected-clock")),
     PURGE_UNSTABLE(BrokenRule.PURGE_UNSTABLE, Detector.seeds()),
     PURGE_BEFORE_TAP_AGE_LIMIT(BrokenRule.PURGE_BEFORE_TAP_AGE_LIMIT, Detector.seeds()),
     PURGE_WITHOUT_REPORTS(BrokenRule.PURGE_WITHOUT_REPORTS, Detector.seeds(200)),

@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.CrashInjector.Activity;
 import dev.likewise.simulations.sim.CrashInjector.Point;
+import java.util.List;
 
 /** Scenarios about nodes that need a snapshot, because the logs are trimmed. */
 final class SnapshotScenarios extends Scenarios {
@@ -56,6 +57,23 @@ final class SnapshotScenarios extends Scenarios {
         cluster.require("the first snapshot was abandoned", cluster.counter(Counter.SNAPSHOTS_ABANDONED) > 0);
         cluster.require("node 2 has everything that node 1 has", cluster.count(2) == cluster.count(1));
         convergeTo(13);
+    }
+
+    @Script("a node fetches a snapshot while its clock is a day ahead, and another one after the clock is corrected")
+    void snapshotAfterACorrectedClock() {
+        start(trimmed(3));
+        cluster.world.node(2).clock.setSkew(86_400_000_000L);
+        for (String user : List.of("ann", "bob")) {
+            long merged = cluster.counter(Counter.SNAPSHOTS_MERGED);
+            cluster.isolate(2);
+            cluster.like(0, user);
+            cluster.run(3_000);
+            // Both requests go to the same donor.
+            cluster.heal(0, 2);
+            await("a snapshot is merged", () -> cluster.counter(Counter.SNAPSHOTS_MERGED) > merged);
+            cluster.world.node(2).clock.setSkew(0);
+        }
+        convergeTo(2);
     }
 
     @Script("likes and unlikes are trimmed from all logs while a region is down; it catches up by snapshot")

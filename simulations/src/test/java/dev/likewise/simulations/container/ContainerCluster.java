@@ -18,7 +18,8 @@ final class ContainerCluster implements Cluster {
     private final List<ContainerRegion> regions;
 
     private ContainerCluster(String image, Path secrets) {
-        containers = new LikewiseCluster(image, NAMES).withSetting("cluster", "prod");
+        containers =
+                new LikewiseCluster(image, NAMES).withSetting("cluster", "prod").withSetting("features", "all");
         regions = Stream.of(NAMES)
                 .map(name -> new ContainerRegion(name, containers.region(name), secrets))
                 .toList();

@@ -112,7 +112,7 @@ public enum Check {
                     .orElse("");
             Set<String> responded = new HashSet<>();
             taps.forEach(tap -> responded.add(tap.version()));
-            String version = stored.version();
+            String version = history.acknowledgedVersion(pair, stored.version());
             if (version.isEmpty()) {
                 // A register may be missing only if it was a tombstone that has been purged, or if no tap had to
                 // survive.
@@ -539,9 +539,10 @@ public enum Check {
             List<String> mine = converged.mine().getOrDefault(stored.user(), List.of());
             List<HistoryEvent.Tap> taps = history.taps().getOrDefault(pair, List.of());
             // If no response contained the register's version, WINNERS checks whether a tap could win unobserved.
-            boolean responded = taps.stream().anyMatch(tap -> tap.version().equals(stored.version()));
+            String version = history.acknowledgedVersion(pair, stored.version());
+            boolean responded = taps.stream().anyMatch(tap -> tap.version().equals(version));
             boolean requested = taps.stream()
-                    .filter(tap -> !responded || tap.version().equals(stored.version()))
+                    .filter(tap -> !responded || tap.version().equals(version))
                     .anyMatch(tap -> mine.equals(List.of(tap.reaction())));
             verdict.require(
                     stored.present() ? requested : mine.isEmpty(),

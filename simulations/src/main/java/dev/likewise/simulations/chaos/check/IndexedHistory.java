@@ -139,6 +139,23 @@ public final class IndexedHistory {
         return cells ? late || !tap.stampedBy(regionName(tap.node())) : late && hasSiblings(tap.node());
     }
 
+    /**
+     * Returns a version as the response to its tap stated it. A node that rebuilds a damaged store recovers its
+     * unreplicated writes with their timestamps, but under its new incarnation, which ends the version (ADR 0046).
+     */
+    String acknowledgedVersion(Pair pair, String version) {
+        List<HistoryEvent.Tap> ofPair = taps.getOrDefault(pair, List.of());
+        if (version.isEmpty() || ofPair.stream().anyMatch(tap -> tap.version().equals(version))) {
+            return version;
+        }
+        String timeAndNode = version.substring(0, version.lastIndexOf('/') + 1);
+        return ofPair.stream()
+                .filter(tap -> isAtRisk(tap) && tap.version().startsWith(timeAndNode))
+                .map(HistoryEvent.Tap::version)
+                .findFirst()
+                .orElse(version);
+    }
+
     /** Returns whether a tap is guaranteed to survive. */
     boolean isGuaranteed(HistoryEvent.Tap tap) {
         return tap.outcome() == OperationResult.OK && !isAtRisk(tap);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -211,6 +212,32 @@ class CheckTest {
                 : entry);
 
         assertThat(broken(history)).anyMatch(line -> line.contains("has the older"));
+    }
+
+    /** Damages the store of a node, and gives the like of u1 another version in the feed and in its register. */
+    private static List<HistoryEvent> rebuilt(String node, long safeBefore, String version) {
+        List<HistoryEvent> history = with(new HistoryEvent.DiskLost(node, safeBefore, 9 * SECOND));
+        Collections.replaceAll(
+                history, change("us:0.1.0", "p", "u1", true, V1), change("us:0.1.0", "p", "u1", true, version));
+        Collections.replaceAll(
+                history,
+                new HistoryEvent.FinalRegister("us", "u1", "p", true, V1),
+                new HistoryEvent.FinalRegister("us", "u1", "p", true, version));
+        return history;
+    }
+
+    @Test
+    void rebuildMayChangeOnlyTheIncarnationOfAnUnreplicatedTap() {
+        String recovered = "0000000000000001@us/us-1/c";
+
+        assertThat(broken(rebuilt("us", 0, recovered))).isEmpty();
+        assertThat(List.of(
+                        rebuilt("eu", 0, recovered),
+                        rebuilt("us", 2 * SECOND, recovered),
+                        rebuilt("us", 0, "0000000000000009@us/us-1/c"),
+                        rebuilt("us", 0, "0000000000000001@us/us-2/c")))
+                .allSatisfy(history ->
+                        assertThat(broken(history)).anyMatch(line -> line.contains("which no tap requested")));
     }
 
     @Test

@@ -114,8 +114,9 @@ start_node() {
     shift
     # Builds the jars if they are stale.
     ./likewise --version >/dev/null
-    LIKEWISE_JAVA_OPTS=$short_lived_jvm \
-        ./likewise node --cluster ci --region us --name us-1 --data "$scratch/data" --bootstrap \
+    local node=(./likewise node --cluster ci --region us --name us-1 --data "$scratch/data")
+    [ -d "$scratch/data/db" ] || LIKEWISE_JAVA_OPTS=$short_lived_jvm "${node[@]}" "$@" --init >/dev/null
+    LIKEWISE_JAVA_OPTS=$short_lived_jvm "${node[@]}" \
         --http "$address:8080" --admin "$address:7080" --gossip "$address:9080" "$@" >"$scratch/node.log" 2>&1 &
     children+=($!)
     until curl -sf -o /dev/null "http://$address:7080/readyz"; do

@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Runs {@code node}, {@code gateway} or {@code dev} with {@link LenientSettings}, until it is stopped. */
@@ -16,6 +17,21 @@ public final class RunningCommand implements AutoCloseable {
     private final StringWriter err = new StringWriter();
     private final TestStop stop = new TestStop();
     private final CompletableFuture<Integer> exitCode;
+
+    /** Runs {@code likewise node --init} with these arguments, and then the node. */
+    public static RunningCommand founder(String... arguments) {
+        init(arguments);
+        return new RunningCommand(arguments);
+    }
+
+    /** Runs {@code likewise node --init} with the arguments of a node. */
+    public static void init(String... arguments) {
+        CommandRun init = CommandRun.of(
+                Stream.concat(Stream.of(arguments), Stream.of("--init")).toArray(String[]::new));
+        if (init.exitCode() != 0) {
+            throw new AssertionError(init.toString());
+        }
+    }
 
     /** Starts the command and waits until it prints that it is ready. */
     public RunningCommand(String... arguments) {

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.common.ConnectionFailure;
+import dev.likewise.node.Node;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.JavaProcess;
 import dev.likewise.testkit.Slow;
@@ -75,9 +77,9 @@ class UnderscoreHostTest {
         int gatewayPort = FreePorts.next();
         int peerPort = FreePorts.next();
         String node = "node --cluster c --name n --cell a --data DIR ";
-        try (JavaProcess us = start(
-                        "us",
-                        node + "--region us --bootstrap --http shop_web:0 --admin " + admin + " --gossip " + gossip);
+        Node.initialize(NodeConfig.of("c", "us", "n", dir.resolve("us")));
+        try (JavaProcess us =
+                        start("us", node + "--region us --http shop_web:0 --admin " + admin + " --gossip " + gossip);
                 JavaProcess eu = start(
                         "eu",
                         node + "--region eu --admin shop_web:0 --gossip shop_web:0 --http shop_web:" + peerPort

@@ -4,7 +4,7 @@ import java.util.HexFormat;
 
 /**
  * The identity of a cluster's data (ADR 0047). Unlike the cluster's name, it is not a setting: it is created when the
- * cluster is bootstrapped or restored from a backup, and every node that joins inherits it. It is not a secret.
+ * cluster is founded or restored from a backup, and every node that joins inherits it. It is not a secret.
  *
  * @param value a hash of the id of the cluster's founder; 0 for {@link #NONE}
  */

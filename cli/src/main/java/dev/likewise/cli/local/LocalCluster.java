@@ -19,6 +19,7 @@ import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.runtime.store.RocksNodeStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,6 +98,9 @@ final class LocalCluster implements AutoCloseable {
 
     private synchronized void start(String cell, NodeConfig config) {
         if (!closed) {
+            if (config.peers().isEmpty() && !RocksNodeStore.exists(config.data())) {
+                NodeCommand.found(config);
+            }
             Optional<LocalRegions> console =
                     Optional.of(regions).filter(all -> nodes.isEmpty() && cell.equals(NO_CELL));
             Node node = startOrExplain(() -> NodeCommand.start(config, console));
@@ -194,7 +198,6 @@ final class LocalCluster implements AutoCloseable {
                             region,
                             prefix + nodeName(region, number),
                             directory().resolve(data))
-                    .with("bootstrap", "" + (number == 1))
                     .with("chaos", "true")
                     .with("insecure", "" + hosts.insecure())
                     // A page under development is served from another port.

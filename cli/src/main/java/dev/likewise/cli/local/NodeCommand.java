@@ -31,19 +31,18 @@ import picocli.CommandLine.Unmatched;
 @Command(
         name = "node",
         customSynopsis = "likewise node --cluster NAME --region R --name N --data DIR [--http H:P] [--admin H:P]%n"
-                + "              [--gossip H:P] [--peer H:P]... [--bootstrap] [--config FILE] [--SETTING VALUE]...",
+                + "              [--gossip H:P] [--peer H:P]... [--config FILE] [--SETTING VALUE]...",
         description = {
             "Runs one node in the foreground until Ctrl-C. Prints 'ready' when it accepts requests.",
             "",
             "  --cluster NAME   the cluster that it belongs to",
             "  --region R       its region, like us",
             "  --name N         its name in the region, like us-1",
-            "  --data DIR       its persistent data directory; an empty one needs --bootstrap or --peer",
+            "  --data DIR       its persistent data directory; an empty one needs --peer, or one run with --init",
             "  --http H:P       the public port's address (default: 127.0.0.1:8080)",
             "  --admin H:P      the admin port's address (default: 127.0.0.1:7080)",
             "  --gossip H:P     the gossip port's address (default: 127.0.0.1:9080)",
             "  --peer H:P       gossip address of another node; may be given several times",
-            "  --bootstrap      start a new cluster if this node and its peers are empty",
             "  --config FILE    a properties file with settings",
             "",
             "docs/reference/configuration.md lists all settings. The command line overrides"
@@ -52,9 +51,9 @@ import picocli.CommandLine.Unmatched;
         footer = {
             "",
             "Examples:",
-            "  likewise node --cluster demo --region us --name us-1 --data ~/likewise/us --bootstrap",
+            "  likewise node --cluster demo --region us --name us-1 --data ~/likewise/us --init",
+            "  likewise node --cluster demo --region us --name us-1 --data ~/likewise/us",
             "  likewise node --config eu.properties --http 127.0.0.1:8081 --peer 127.0.0.1:9080",
-            "  likewise node --config eu.properties --init",
             "  likewise node --config eu.properties --check",
             "  likewise node --config eu.properties --print-config"
         })
@@ -74,8 +73,9 @@ public final class NodeCommand extends BaseCommand {
 
     @Option(
             names = "--init",
-            description = "Like --check, but also create the data directory for the first node of a new cluster. The"
-                    + " node then needs no --bootstrap, and cannot start a second cluster if it loses its disk.")
+            description =
+                    "Found a new cluster with this node as its first member, and exit. Run it once, for one node, and"
+                            + " then start that node without it. All other nodes join through --peer.")
     boolean init;
 
     @Unmatched
@@ -87,14 +87,11 @@ public final class NodeCommand extends BaseCommand {
         rejectUnless(!init, "with --init", "--print-config");
         NodeConfig config = config();
         if (init) {
-            List<String> warnings = check(config.with("bootstrap", "true"));
-            translate(config, () -> {
-                Node.initialize(config);
-                return null;
-            });
+            List<String> warnings = translate(config, () -> Preflight.checkSettings(config));
+            found(config);
             printValid(warnings, output, "initialized " + config.data() + " for a new cluster: now start the node");
         } else if (check) {
-            printValid(check(config), output);
+            printValid(translate(config, () -> Preflight.check(config)), output);
         } else if (printConfig) {
             print(config.effective(), output);
         } else {
@@ -120,8 +117,12 @@ public final class NodeCommand extends BaseCommand {
         return environment;
     }
 
-    private static List<String> check(NodeConfig config) {
-        return translate(config, () -> Preflight.check(config));
+    /** @throws Failure if the directory belongs to a cluster, or the disk fails */
+    static void found(NodeConfig config) {
+        translate(config, () -> {
+            Node.initialize(config);
+            return null;
+        });
     }
 
     static void printValid(List<String> warnings, Output output) {

@@ -39,7 +39,7 @@ class BackupCommandTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new TestCluster(dir);
-        us = cluster.start(cluster.config("us").with("bootstrap", "true"));
+        us = cluster.bootstrap(cluster.config("us"));
         TestCluster.likes(us, 0, 200);
         to = dir.resolve("backups");
     }

@@ -354,7 +354,7 @@ class CellRecoveryTest {
     void nodeThatJoinsACellSavesTheLikesOfOtherCellsForAnImport() throws Exception {
         split();
         NodeConfig config = replacements.config("eu", "stray").with("cell", "b");
-        Node alone = replacements.start(config.with("bootstrap", "true"));
+        Node alone = replacements.bootstrap(config);
         for (String cell : List.of("a", "b")) {
             TestCluster.tap(alone, "new", usersOf(cell).get(0), true).join();
         }
@@ -390,7 +390,7 @@ class CellRecoveryTest {
     @Test
     void emptyFirstCellNeedsConsentToRevealHiddenCounts() {
         split();
-        Node empty = replacements.start(lose("eu", a, "eu-1").with("bootstrap", "true"));
+        Node empty = replacements.bootstrap(lose("eu", a, "eu-1"));
         await().until(() -> empty.cell().mismatch().isPresent());
         gateway.close();
         gateway = cells.start(listing(empty));
@@ -468,7 +468,7 @@ class CellRecoveryTest {
         try (JavaProcess archiver = archiveTo(archive)) {
             await().until(() -> holds(archive, LIKES, scratch));
 
-            Node empty = replacements.start(lose("eu-b", b, "eu-b").with("bootstrap", "true"));
+            Node empty = replacements.bootstrap(lose("eu-b", b, "eu-b"));
 
             await().untilAsserted(
                             () -> assertThat(recover(empty).err()).contains("this node has no data", "--allow-empty"));
@@ -522,7 +522,7 @@ class CellRecoveryTest {
     }
 
     private Node restartEmpty() {
-        Node empty = replacements.start(lose("eu-b", b, "eu-b").with("bootstrap", "true"));
+        Node empty = replacements.bootstrap(lose("eu-b", b, "eu-b"));
         await().until(() -> empty.cell().mismatch().isPresent());
         return empty;
     }
@@ -553,8 +553,7 @@ class CellRecoveryTest {
     void newClusterWithTwoMembersIsRecovered() throws Exception {
         split();
         Node first = restartEmpty();
-        Node second =
-                replacements.start(replacements.config("us").with("cell", "b").with("bootstrap", "true"));
+        Node second = replacements.bootstrap(replacements.config("us").with("cell", "b"));
         TestCluster.likes(first, 0, LIKES);
 
         await().untilAsserted(() -> assertThat(recover(first).err())
@@ -579,7 +578,7 @@ class CellRecoveryTest {
         succeeds("export", dump, "--admin", admin(b));
         TestCluster.tap(b, "p1", user, true).join();
         succeeds("backup", "later", "--to", dir.resolve("unsplit/b").toString(), "--yes", "--admin", admin(b));
-        Node recovered = replacements.start(lose("eu", b, "new").with("bootstrap", "true"));
+        Node recovered = replacements.bootstrap(lose("eu", b, "new"));
         await().until(() -> recovered.cell().mismatch().isPresent());
         succeeds("import", dump, "--admin", admin(recovered));
         assertThat(recover(recovered).out()).contains("cell b serves");

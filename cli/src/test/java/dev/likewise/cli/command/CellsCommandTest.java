@@ -41,8 +41,8 @@ class CellsCommandTest {
     void start() {
         first = new TestCluster(dir.resolve("a"));
         second = new TestCluster(dir.resolve("b"));
-        a = first.start(first.config("eu").with("bootstrap", "true").with("cell", "a"));
-        b = second.start(second.config("eu").with("bootstrap", "true").with("cell", "b"));
+        a = first.bootstrap(first.config("eu").with("cell", "a"));
+        b = second.bootstrap(second.config("eu").with("cell", "b"));
         CellMap map = CellMap.even(
                 Map.of("a", List.of(admin(a)), "b", List.of("http://127.0.0.1:1", admin(b))),
                 cell -> (cell.equals("a") ? a : b).view().members().cluster());

@@ -88,8 +88,7 @@ class ExportCommandTest {
                 "auth=jwt\njwt-secret-file=" + secret + "\nadmin-credentials-file="
                         + TestCredentials.of(adminToken, "feed"));
         try (TestCluster cluster = new TestCluster(dir.resolve("data"))) {
-            Node node =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("config", settings.toString()));
+            Node node = cluster.bootstrap(cluster.config("us").with("config", settings.toString()));
             String admin = "--admin " + url(node.adminAddress());
             String operator = admin + " --admin-token-file " + adminToken;
             String open = "export --url " + url(node.httpAddress()) + " --token-file ";

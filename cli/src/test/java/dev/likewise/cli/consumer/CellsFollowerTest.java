@@ -90,7 +90,7 @@ class CellsFollowerTest {
                         .count()
                 == 13);
         await().until(() -> meters.get("likewise.consumer.lag.seconds").gauge().value() > 1);
-        like(b.start(b.config("us").with("cell", "b").with("bootstrap", "true").with("admin", admin)), "b", 15, 17);
+        like(b.bootstrap(b.config("us").with("cell", "b").with("admin", admin)), "b", 15, 17);
 
         awaitSum(30);
         assertThat(moves).hasSize(30);

@@ -128,7 +128,7 @@ class FollowerTest {
     @Test
     void tapsLostWithADiskAreRetracted() throws Exception {
         time = new FastTime();
-        Node us = cluster.start(cluster.config("us").with("bootstrap", "true").with("drain-timeout", "20ms"));
+        Node us = cluster.bootstrap(cluster.config("us").with("drain-timeout", "20ms"));
         Node eu = cluster.bootstrap("eu");
         likes(us, 0, 10);
         cluster.awaitConverged();
@@ -237,7 +237,7 @@ class FollowerTest {
 
         follow(clients);
         await().until(() -> failures() > 1 || exports() > 0);
-        cluster.start(cluster.config("us").with("bootstrap", "true").with("http", port));
+        cluster.bootstrap(cluster.config("us").with("http", port));
 
         awaitSum(20);
         assertThat(exports()).isZero();
@@ -245,8 +245,7 @@ class FollowerTest {
 
     /** A node that keeps no changes. */
     private Node bootstrapWithoutRetention(String region) throws Exception {
-        return cluster.start(cluster.config(region)
-                .with("bootstrap", "true")
+        return cluster.bootstrap(cluster.config(region)
                 .with("events-retention", "0ms")
                 .with("log-retention-bytes", "0")
                 .with("purge-interval", "10ms"));
@@ -324,7 +323,7 @@ class FollowerTest {
     void wrongTokenFailsAtStartupAndAllRelationsNeedTheirOwnScope() throws Exception {
         Path secret = Files.writeString(dir.resolve("secret"), "s".repeat(40));
         Path settings = Files.writeString(dir.resolve("settings"), "auth=jwt\njwt-secret-file=" + secret);
-        Node us = cluster.start(cluster.config("us").with("bootstrap", "true").with("config", settings.toString()));
+        Node us = cluster.bootstrap(cluster.config("us").with("config", settings.toString()));
         try (NodeClient client = client(us);
                 MaterializedView view =
                         MaterializedView.open(dir.resolve("view"), (moved, batch) -> {}, Clock.systemUTC())) {

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CheckOptionTest {
     private static final String PORTS = " --admin 127.0.0.1:0 --http 127.0.0.1:0";
     private static final String NODE =
-            "node --cluster c --region us --name us-1 --data DIR/data --bootstrap --gossip 127.0.0.1:0" + PORTS;
+            "node --cluster c --region us --name us-1 --data DIR/data --gossip 127.0.0.1:0" + PORTS;
+    private static final String PEER = " --peer 127.0.0.1:1";
     private static final String GATEWAY = "gateway --region us --cell-url a=http://127.0.0.1:1" + PORTS;
 
     @TempDir
@@ -31,7 +32,7 @@ class CheckOptionTest {
 
     @Test
     void validSettingsPassAndCreateNothing() {
-        assertPasses(NODE + " --auth visitor --backup-age-limit 36h");
+        assertPasses(NODE + PEER + " --backup-age-limit 36h");
         assertPasses(GATEWAY);
 
         assertThat(dir).isEmptyDirectory();
@@ -40,7 +41,7 @@ class CheckOptionTest {
     @Test
     void checkPassesWhileTheNodeRunsAndRepairsNothing() throws IOException {
         String node = NODE + " --auth visitor";
-        try (RunningCommand running = new RunningCommand(words(node + " --json"))) {
+        try (RunningCommand running = RunningCommand.founder(words(node + " --json"))) {
             String http = running.json().text("http").replace("http://", "");
             assertPasses(node.replace("--http 127.0.0.1:0", "--http " + http));
         }
@@ -69,6 +70,7 @@ class CheckOptionTest {
             })
     void unusableFilesAndAddressesAreRejected(String settings) throws IOException {
         Files.createFile(dir.resolve("empty"));
+        RunningCommand.init(words(NODE));
 
         assertFailsLikeStartup(NODE + " " + settings);
         assertFailsLikeStartup(GATEWAY + " " + settings);
@@ -77,18 +79,17 @@ class CheckOptionTest {
     @Test
     void incompleteOrConflictingSettingsAreRejected() throws IOException {
         assertFailsLikeStartup("gateway --region us");
-        assertFailsLikeStartup(NODE.replace(" --bootstrap", ""));
+        assertFailsLikeStartup(NODE);
         assertFailsLikeStartup(NODE.replace(PORTS, " --insecure --http 0.0.0.0:7080"));
         Files.createFile(dir.resolve("data"));
-        assertFailsLikeStartup(NODE);
-        assertFailsLikeStartup(NODE.replace("DIR/data", "DIR"));
+        assertFailsLikeStartup(NODE + PEER);
         Files.createSymbolicLink(dir.resolve("link"), dir.resolve("unmounted/data"));
-        assertFailsLikeStartup(NODE.replace("DIR/data", "DIR/link"));
+        assertFailsLikeStartup(NODE.replace("DIR/data", "DIR/link") + PEER);
     }
 
     @Test
     void settingsThatContradictTheDataAreRejected() throws IOException {
-        new RunningCommand(words(NODE)).close();
+        RunningCommand.init(words(NODE));
 
         assertFailsLikeStartup(NODE + " --shards 3");
         assertFailsLikeStartup(NODE.replace("us-1", "us-2"));
@@ -98,8 +99,8 @@ class CheckOptionTest {
     }
 
     @Test
-    void initStandsInForBootstrapOnce() throws IOException {
-        String node = NODE.replace(" --bootstrap", "");
+    void initFoundsAClusterOnce() throws IOException {
+        String node = NODE + PEER;
         assertThat(CommandRun.of(words(node + " --init --keys-dir DIR")).err()).contains("admin.credentials");
         assertThat(dir).isEmptyDirectory();
 
@@ -132,6 +133,7 @@ class CheckOptionTest {
     }
 
     private String servingWith(TestAuthority.Issued issued) throws IOException {
+        RunningCommand.init(words(NODE));
         Files.writeString(dir.resolve("cert"), issued.certificate());
         Files.writeString(dir.resolve("key"), issued.key());
         return NODE.replace("--http 127.0.0.1:0", "--http 0.0.0.0:0")
@@ -142,7 +144,7 @@ class CheckOptionTest {
     void dataInMemoryPassesWithAWarning() {
         assumeTrue(Files.isWritable(Path.of("/dev/shm")));
 
-        CommandRun run = assertPasses(NODE.replace("DIR", "/dev/shm/likewise-check") + " --json");
+        CommandRun run = assertPasses(NODE.replace("DIR", "/dev/shm/likewise-check") + PEER + " --json");
 
         assertThat(run.out()).contains("a reboot loses");
     }

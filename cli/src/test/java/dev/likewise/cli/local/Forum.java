@@ -11,6 +11,7 @@ import dev.likewise.cli.shell.Time;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.testkit.LenientSettings;
@@ -35,15 +36,14 @@ public final class Forum implements AutoCloseable {
     private final Node node;
 
     public Forum(NodeConfig config) {
-        node = Node.start(config);
+        node = Node.start(TestCluster.foundIfFirst(config));
         NodeCommand.awaitReady(node, Time.SYSTEM);
     }
 
-    /** Starts a node that bootstraps a cluster, or joins these peers. */
+    /** Returns the settings of a node that founds a cluster, or joins these peers. */
     public static NodeConfig config(String cluster, String region, Path data, Forum... peers) {
         NodeConfig config = NodeConfig.of(cluster, region, region + "-1", data)
                 .with(LenientSettings.NODE)
-                .with("bootstrap", Boolean.toString(peers.length == 0))
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")
                 .with("gossip", "127.0.0.1:0")

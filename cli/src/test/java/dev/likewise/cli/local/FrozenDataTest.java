@@ -85,10 +85,10 @@ class FrozenDataTest {
     }
 
     private static RunningCommand node(Path data) {
-        return new RunningCommand(
-                ("node --cluster ci --region us --name us-1 --shards 2 --bootstrap --json --data " + data
-                                + " --relation follows --relation shares --gossip 127.0.0.1:0 --admin 127.0.0.1:0 --http 127.0.0.1:0")
-                        .split(" "));
+        String[] node = ("node --cluster ci --region us --name us-1 --shards 2 --json --data " + data
+                        + " --relation follows --relation shares --gossip 127.0.0.1:0 --admin 127.0.0.1:0 --http 127.0.0.1:0")
+                .split(" ");
+        return Files.exists(data) ? new RunningCommand(node) : RunningCommand.founder(node);
     }
 
     private static void assertHolds(RunningCommand node, Path export) throws IOException {

@@ -14,6 +14,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
@@ -326,7 +327,6 @@ class MovingTest {
     private NodeConfig config(String region) {
         NodeConfig config = NodeConfig.of("moving", region, region + "-1", dir.resolve(region))
                 .with(LenientSettings.NODE)
-                .with("bootstrap", "true")
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")
                 .with("gossip", "127.0.0.1:0")
@@ -337,8 +337,7 @@ class MovingTest {
     }
 
     private Node start(NodeConfig config) {
-        Node node = Node.start(
-                config.with("bootstrap", Boolean.toString(config.peers().isEmpty())));
+        Node node = Node.start(TestCluster.foundIfFirst(config));
         nodes.add(node);
         NodeCommand.awaitReady(node, Time.SYSTEM);
         return node;

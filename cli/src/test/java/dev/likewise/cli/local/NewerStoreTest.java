@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** No command changes a file of a newer release, or takes such a store for a damaged one. */
 class NewerStoreTest {
     private static final String NODE = "node --cluster ci --region us --name us-1 --shards 2 --data DIR/data"
-            + " --bootstrap --gossip 127.0.0.1:0 --admin 127.0.0.1:0 --http 127.0.0.1:0";
+            + " --gossip 127.0.0.1:0 --admin 127.0.0.1:0 --http 127.0.0.1:0";
     private static final String ERROR =
             "was written by another version (data format 99, but this version reads only format 7): run the version";
 

@@ -6,6 +6,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -33,7 +34,6 @@ class NodeCommandTest {
             "us-1",
             "--data",
             directory.toString(),
-            "--bootstrap",
             "--http",
             "127.0.0.1:0",
             "--admin",
@@ -42,7 +42,7 @@ class NodeCommandTest {
             "127.0.0.1:0",
             "--json"
         };
-        try (RunningCommand running = new RunningCommand(node)) {
+        try (RunningCommand running = RunningCommand.founder(node)) {
             String url = running.json().text("http");
             assertThat(running.json().text("replica")).startsWith("us/us-1/");
             assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", url).out())
@@ -57,13 +57,13 @@ class NodeCommandTest {
     }
 
     @Test
-    void emptyDirectoryRequiresBootstrapOrAPeer() {
+    void emptyDirectoryRequiresInitOrAPeer() {
         CommandRun run = CommandRun.of(
                 "node", "--cluster", "c", "--region", "us", "--name", "us-1", "--data", directory.toString());
 
         assertThat(run.exitCode()).as("the volume may not be mounted yet").isEqualTo(ExitCode.TEMPORARY);
         assertThat(run.out()).isEmpty();
-        assertThat(run.err()).contains("is empty").contains("--bootstrap").hasLineCount(1);
+        assertThat(run.err()).contains("is empty").contains("--init").hasLineCount(1);
     }
 
     @Test
@@ -88,10 +88,10 @@ class NodeCommandTest {
 
     @Test
     void printConfigShowsEffectiveSettingsAndStartsNothing() {
-        CommandRun run = printConfig("--bootstrap", "--peer", "127.0.0.1:1", "--peer", "127.0.0.1:2");
+        CommandRun run = printConfig("--chaos", "--peer", "127.0.0.1:1", "--peer", "127.0.0.1:2");
 
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines()).contains("bootstrap=true", "region=us", "shards=16");
+        assertThat(run.lines()).contains("chaos=true", "region=us", "shards=16");
         assertThat(directory).isEmptyDirectory();
         assertThat(printConfig("--json").json().text("region")).isEqualTo("us");
     }
@@ -137,17 +137,16 @@ class NodeCommandTest {
     @Test
     @Slow
     void busyPortOrLockedDirectoryEndsAServiceWithAStatusThatIsRestarted() throws IOException {
-        String node =
-                "node --cluster c --region us --name us-1 --bootstrap --admin 127.0.0.1:0 --gossip 127.0.0.1:0 --data ";
+        String node = "node --cluster c --region us --name us-1 --admin 127.0.0.1:0 --gossip 127.0.0.1:0 --data ";
         String first = node + directory.resolve("first") + " --http 127.0.0.1:0 --json";
         Path file = Files.createFile(directory.resolve("file"));
-        try (RunningCommand running = new RunningCommand(first.split(" "))) {
+        try (RunningCommand running = RunningCommand.founder(first.split(" "))) {
             String busy = running.json().text("http").replace("http://", "");
 
             assertThat(List.of(
                             first,
-                            node + directory.resolve("second") + " --http " + busy,
-                            node + file.resolve("data") + " --http 127.0.0.1:0",
+                            node + directory.resolve("second") + " --peer 127.0.0.1:1 --http " + busy,
+                            node + file.resolve("data") + " --init --http 127.0.0.1:0",
                             first + " --admin-credentials-file " + directory.resolve("not-mounted-yet"),
                             "gateway --region us --cell-url a=http://127.0.0.1:1 --admin 127.0.0.1:0 --http " + busy,
                             "archive --to " + directory.resolve("archive") + " --metrics " + busy,
@@ -165,7 +164,7 @@ class NodeCommandTest {
     @Slow
     void equalNodesDoNotAgreeIfTheyAreJoiningOrInDifferentClusters() {
         assertNoAgreement("peer", "127.0.0.1:1", "joining");
-        assertNoAgreement("bootstrap", "true", "different clusters");
+        assertNoAgreement("chaos", "true", "different clusters");
     }
 
     private void assertNoAgreement(String setting, String value, String reason) {
@@ -186,11 +185,12 @@ class NodeCommandTest {
     }
 
     private Node start(String region, String setting, String value) {
-        return Node.start(NodeConfig.of("c", region, region + "-1", directory.resolve(region + setting))
-                .with("http", "127.0.0.1:0")
-                .with("admin", "127.0.0.1:0")
-                .with("gossip", "127.0.0.1:0")
-                .with(setting, value));
+        return Node.start(
+                TestCluster.foundIfFirst(NodeConfig.of("c", region, region + "-1", directory.resolve(region + setting))
+                        .with("http", "127.0.0.1:0")
+                        .with("admin", "127.0.0.1:0")
+                        .with("gossip", "127.0.0.1:0")
+                        .with(setting, value)));
     }
 
     @Test

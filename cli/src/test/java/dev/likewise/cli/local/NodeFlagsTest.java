@@ -16,8 +16,8 @@ class NodeFlagsTest {
 
     @Test
     void bareNameHasNoValueAndRepeatedNameAddsOne() {
-        assertThat(parse("--bootstrap", "--peer", "a:1", "--peer", "b:2"))
-                .isEqualTo(Map.of("bootstrap", List.of(), "peer", List.of("a:1", "b:2")));
+        assertThat(parse("--insecure", "--peer", "a:1", "--peer", "b:2"))
+                .isEqualTo(Map.of("insecure", List.of(), "peer", List.of("a:1", "b:2")));
     }
 
     @Test

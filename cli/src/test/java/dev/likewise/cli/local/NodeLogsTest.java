@@ -3,6 +3,8 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.JsonObject;
+import dev.likewise.node.Node;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
@@ -37,8 +39,8 @@ class NodeLogsTest {
 
     /** Initializes the node's store, because an empty node whose peers do not respond never becomes ready. */
     @BeforeEach
-    void bootstrap() throws Exception {
-        logUntil("");
+    void init() {
+        Node.initialize(NodeConfig.of("c", "eu", "eu-1", dir.resolve("data")));
     }
 
     /** Runs a node until its log contains a string, and returns the whole log as lines. */
@@ -69,7 +71,7 @@ class NodeLogsTest {
         for (String address : List.of("http", "admin", "gossip")) {
             command.addAll(List.of("--" + address, "127.0.0.1:0"));
         }
-        command.addAll(List.of("--cluster", "c", "--region", "eu", "--name", "eu-1", "--bootstrap"));
+        command.addAll(List.of("--cluster", "c", "--region", "eu", "--name", "eu-1"));
         command.addAll(List.of("--data", dir.resolve("data").toString()));
         command.addAll(List.of(settings));
         return command;

@@ -30,7 +30,6 @@ class RestoreCommandTest {
             "us-1",
             "--data",
             data.toString(),
-            "--bootstrap",
             "--http",
             "127.0.0.1:0",
             "--admin",
@@ -46,7 +45,7 @@ class RestoreCommandTest {
         Path backup = dir.resolve("backups/monday");
         Path data = dir.resolve("again");
         String before;
-        try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
+        try (RunningCommand running = RunningCommand.founder(node(dir.resolve("data")))) {
             before = running.json().text("replica");
             CommandRun.of("like", "p1", "--user", "u1", "--url", running.json().text("http"));
             CommandRun made = CommandRun.of(
@@ -109,7 +108,7 @@ class RestoreCommandTest {
     @Test
     void dryRunVerifiesTheBackup() throws IOException {
         String replica;
-        try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
+        try (RunningCommand running = RunningCommand.founder(node(dir.resolve("data")))) {
             replica = running.json().text("replica");
             CommandRun.of(
                     "backup",
@@ -137,7 +136,7 @@ class RestoreCommandTest {
     void jsonNamesEverything() {
         Path backup = dir.resolve("backups/monday");
         String replica;
-        try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
+        try (RunningCommand running = RunningCommand.founder(node(dir.resolve("data")))) {
             replica = running.json().text("replica");
             CommandRun.of(
                     "backup",
@@ -185,7 +184,7 @@ class RestoreCommandTest {
     @Test
     void verifyNamesEveryDamagedFile() throws IOException {
         Path backup = dir.resolve("backups/monday");
-        try (RunningCommand running = new RunningCommand(node(dir.resolve("data")))) {
+        try (RunningCommand running = RunningCommand.founder(node(dir.resolve("data")))) {
             CommandRun.of(
                     "backup",
                     "--yes",

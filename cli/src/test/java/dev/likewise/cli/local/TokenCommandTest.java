@@ -157,10 +157,10 @@ class TokenCommandTest {
     }
 
     @Test
-    void aNodeWithoutItsSecretBootstrapsNothing() {
+    void aNodeWithoutItsSecretCreatesNothing() {
         Path missing = directory.resolve("missing");
         CommandRun run = CommandRun.of(
-                arguments("--auth", "jwt", "--jwt-jwks-file", missing.toString(), "--jwt-audience", "likes"));
+                arguments("--init", "--auth", "jwt", "--jwt-jwks-file", missing.toString(), "--jwt-audience", "likes"));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.TEMPORARY);
         assertThat(run.err())
@@ -170,7 +170,7 @@ class TokenCommandTest {
     }
 
     private RunningCommand node(String... more) {
-        return new RunningCommand(arguments(more));
+        return RunningCommand.founder(arguments(more));
     }
 
     private String[] arguments(String... more) {
@@ -182,7 +182,6 @@ class TokenCommandTest {
                 "us",
                 "--name",
                 "us-1",
-                "--bootstrap",
                 "--json",
                 "--http",
                 "127.0.0.1:0",

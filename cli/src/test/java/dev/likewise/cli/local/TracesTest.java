@@ -9,6 +9,8 @@ import com.sun.net.httpserver.HttpServer;
 import dev.likewise.client.Durability;
 import dev.likewise.client.Likewise;
 import dev.likewise.client.RejectedException;
+import dev.likewise.node.Node;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.JavaProcess;
@@ -84,7 +86,8 @@ class TracesTest {
         Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
         String gossip = address();
         String[] admins = {address(), address()};
-        startNode("us-1", admins[0], "--gossip=" + gossip, "--bootstrap");
+        Node.initialize(NodeConfig.of("c", "us", "us-1", dir.resolve("us-1")));
+        startNode("us-1", admins[0], "--gossip=" + gossip);
         startNode("us-2", admins[1], "--gossip=" + address(), "--peer=" + gossip);
         launch(
                 "gateway",
@@ -320,6 +323,7 @@ class TracesTest {
 
     @Test
     void stoppingProcessExportsItsLastSpans() {
+        Node.initialize(NodeConfig.of("other", "us", "late", dir.resolve("late")));
         launch(
                 "late",
                 "3600000",
@@ -327,7 +331,6 @@ class TracesTest {
                         "node",
                         "--cluster=other",
                         "--name=late",
-                        "--bootstrap",
                         "--admin=" + address(),
                         "--gossip=" + address(),
                         "--data=" + dir.resolve("late")));

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class Terminal implements AutoCloseable {
     /** Commands that occupy their own terminal until the tutorial ends. */
     private static final Pattern SERVER =
-            Pattern.compile("\\./likewise (dev|node)\\b|python3 -m http\\.server|java -jar");
+            Pattern.compile("\\./likewise (dev|node)\\b(?!.* --init)|python3 -m http\\.server|java -jar");
 
     private static final Pattern READY = Pattern.compile("(?m)^ready|^Serving HTTP|Started \\w+Application");
     private static final Pattern DOCUMENTED_PORT = Pattern.compile("\\b(3000|[789][01][89]\\d)\\b");

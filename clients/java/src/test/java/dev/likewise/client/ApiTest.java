@@ -39,8 +39,7 @@ class ApiTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws IOException {
         cluster = new TestCluster(dir);
-        Node node = cluster.start(cluster.config("us")
-                .with("bootstrap", "true")
+        Node node = cluster.bootstrap(cluster.config("us")
                 .with(Map.of(
                         "auth",
                         "jwt",

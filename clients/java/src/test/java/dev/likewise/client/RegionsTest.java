@@ -58,10 +58,8 @@ class RegionsTest {
     }
 
     private void start(String region, Relay relay) {
-        Node node = cluster.start(cluster.config(region)
-                .with("bootstrap", "true")
-                .with("live-heartbeat", "500ms")
-                .with("advertise-http", relay.url()));
+        Node node = cluster.bootstrap(
+                cluster.config(region).with("live-heartbeat", "500ms").with("advertise-http", relay.url()));
         relay.forwardTo(node.httpAddress().getPort());
     }
 
@@ -185,8 +183,7 @@ class RegionsTest {
     void backEndIsExemptFromTheRateOfAUserOnEverySiblingButItsUsersAreNot() throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
         List<Node> siblings = IntStream.of(1, 2)
-                .mapToObj(number -> cluster.start(cluster.config("us", "us-" + number)
-                        .with("bootstrap", "true")
+                .mapToObj(number -> cluster.bootstrap(cluster.config("us", "us-" + number)
                         .with(Map.of("auth", "jwt", "jwt-secret-file", secret.toString()))
                         .with("rate-user", "1")))
                 .toList();
@@ -216,8 +213,8 @@ class RegionsTest {
     @Test
     void eachUserOfABackEndHasTheirOwnLimitOfNewPosts() throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
-        Node node = cluster.start(cluster.config("us")
-                .with(Map.of("bootstrap", "true", "auth", "jwt", "jwt-secret-file", secret.toString()))
+        Node node = cluster.bootstrap(cluster.config("us")
+                .with(Map.of("auth", "jwt", "jwt-secret-file", secret.toString()))
                 .with(Map.of("rate-new-posts", "1")));
         near.forwardTo(node.httpAddress().getPort());
         try (Likewise likes = builder(near)

@@ -87,12 +87,15 @@ public final class LikewiseCluster implements Startable {
     /** Starts all regions, and returns once they accept writes. */
     @Override
     public void start() {
+        LikewiseContainer first = regions.values().iterator().next();
+        first.founder = true;
         try {
-            // They must start together, because each waits until it has met the others.
             Startables.deepStart(regions.values()).join();
         } catch (RuntimeException e) {
             stop();
             throw e;
+        } finally {
+            first.founder = false;
         }
     }
 

@@ -12,7 +12,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /**
  * One node without authentication. {@link #start} returns once it accepts writes. As in production, it serves only
- * likes unless the setting {@code features} lists more.
+ * likes unless the setting {@code features} lists more. It founds a cluster, unless it has a {@code peer} to join.
  */
 public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
     /** The public port inside the container. */
@@ -23,12 +23,16 @@ public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
 
     private final Map<String, List<String>> settings = new LinkedHashMap<>();
 
+    /** Whether the next container founds a cluster although it has peers. */
+    boolean founder;
+
     /** @param image such as {@code likewise}, which {@code packaging/build image} creates */
     @SuppressWarnings("this-escape") // Testcontainers modules set their defaults through overridable methods.
     public LikewiseContainer(String image) {
         super(DockerImageName.parse(image));
-        Map.of("cluster", "test", "region", "us", "name", "us-1", "bootstrap", "true", "insecure", "true")
+        Map.of("cluster", "test", "region", "us", "name", "us-1", "insecure", "true")
                 .forEach(this::withSetting);
+        withCreateContainerCmdModifier(command -> command.withEntrypoint("sh"));
         withExposedPorts(HTTP_PORT, ADMIN_PORT);
         // The optimizing compilers of several new JVMs would starve them on a small machine.
         withEnv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
@@ -46,7 +50,9 @@ public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
 
     @Override
     protected void configure() {
-        List<String> command = new ArrayList<>(List.of("node"));
+        // When a container is restarted, --init finds the store and changes nothing.
+        String init = founder || !settings.containsKey("peer") ? "likewise \"$@\" --init; " : "";
+        List<String> command = new ArrayList<>(List.of("-c", init + "exec likewise \"$@\"", "sh", "node"));
         settings.forEach((name, values) -> values.forEach(value -> command.add("--" + name + "=" + value)));
         setCommand(command.toArray(String[]::new));
     }

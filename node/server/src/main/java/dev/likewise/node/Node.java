@@ -23,8 +23,6 @@ import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.runtime.disk.DataHome;
 import dev.likewise.node.runtime.disk.DiskException;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
-import dev.likewise.node.runtime.store.DataDirectory;
-import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
@@ -100,22 +98,15 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Creates the data directory of a new cluster's first node, which then starts without the setting {@code bootstrap}.
-     * Blocks; durable on return.
+     * Founds a cluster, by creating the data directory of its first node. That node serves as soon as it is started,
+     * whatever its peers, and all other nodes join it. Blocks; durable on return.
      *
      * @throws StartException if the directory belongs to a cluster, or is in use or not writable
      * @throws StoreException if the disk fails
      */
     public static void initialize(NodeConfig config) {
-        if (RocksNodeStore.exists(config.data())
-                && !DataDirectory.members(config.data()).cluster().isNone()) {
-            throw new StartException(
-                    "data: '" + config.data() + "' already belongs to a cluster: start the node without --init", null);
-        }
         try {
-            new DataHome(config.with("bootstrap", "true"))
-                    .open(Optional.empty())
-                    .close();
+            new DataHome(config).found();
         } catch (DiskException e) {
             throw new StartException(e.getMessage(), e);
         }

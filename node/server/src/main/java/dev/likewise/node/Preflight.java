@@ -49,9 +49,19 @@ public final class Preflight {
      * @throws StartException as {@link Node#start} would
      */
     public static List<String> check(NodeConfig config) {
-        requireKeys(config);
+        List<String> warnings = checkSettings(config);
         try {
             new DataHome(config).check();
+            return warnings;
+        } catch (DiskException e) {
+            throw new StartException(e.getMessage(), e);
+        }
+    }
+
+    /** Like {@link #check(NodeConfig)}, without the data directory. */
+    public static List<String> checkSettings(NodeConfig config) {
+        requireKeys(config);
+        try {
             requireLocal(config.api().ports());
             requireLocal("gossip", config.settings().node().gossip());
             List<String> warnings = new ArrayList<>(warnings(config));
@@ -66,7 +76,7 @@ public final class Preflight {
                 }
             }
             return withProvider(warnings, config.api());
-        } catch (IOException | DiskException e) {
+        } catch (IOException e) {
             throw new StartException(e.getMessage(), e);
         }
     }
@@ -85,7 +95,7 @@ public final class Preflight {
         return Stream.concat(warnings.stream(), Auth.probe(api.auth()).stream()).toList();
     }
 
-    /** Runs first at startup, so that a mistyped file name does not leave a bootstrapped cluster behind. */
+    /** Runs first at startup, so that a mistyped file name does not leave a store behind. */
     static void requireKeys(NodeConfig config) {
         try {
             requireKeys(config.api());

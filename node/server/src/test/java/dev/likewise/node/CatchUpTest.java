@@ -32,7 +32,7 @@ class CatchUpTest {
     }
 
     private static Node bootstrap(TestCluster cluster, String region) {
-        return cluster.start(withMinimalRetention(cluster.config(region)).with("bootstrap", "true"));
+        return cluster.bootstrap(withMinimalRetention(cluster.config(region)));
     }
 
     private static List<CompletableFuture<WriteResult>> taps(Node node, int from, int to) {

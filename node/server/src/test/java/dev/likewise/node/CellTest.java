@@ -71,7 +71,7 @@ class CellTest {
     }
 
     private Node bootstrap(String cell) {
-        return cluster.start(cluster.config("eu").with("bootstrap", "true").with("cell", cell));
+        return cluster.bootstrap(cluster.config("eu").with("cell", cell));
     }
 
     private Node join(String region, String cell) {
@@ -190,8 +190,7 @@ class CellTest {
 
     @Test
     void splittingNodeExposesOnlyItsHalf() throws Exception {
-        Node eu = cluster.start(
-                cluster.config("eu").with("bootstrap", "true").with("cell", "a").with("redis", "127.0.0.1:0"));
+        Node eu = cluster.bootstrap(cluster.config("eu").with("cell", "a").with("redis", "127.0.0.1:0"));
         like(eu, "p", users(LOWER, 3));
         like(eu, "p", users(UPPER, 20));
         String own = users(LOWER, 1).get(0);
@@ -414,8 +413,7 @@ class CellTest {
 
     @Test
     void largePostIsCountedBeforeItsFirstRead() throws Exception {
-        Node eu = cluster.start(
-                cluster.config("eu").with("bootstrap", "true").with("cell", "a").with("spread", "2"));
+        Node eu = cluster.bootstrap(cluster.config("eu").with("cell", "a").with("spread", "2"));
         like(eu, "large", users(LOWER, 1_300));
         like(eu, "large", users(UPPER, 1_300));
 
@@ -427,8 +425,7 @@ class CellTest {
 
     @Test
     void commitWithFailedSyncIsCountedAfterTheDiskRecovers() throws Exception {
-        Node eu = cluster.start(
-                cluster.config("eu").with("bootstrap", "true").with("cell", "a").with("store-retry", "100ms"));
+        Node eu = cluster.bootstrap(cluster.config("eu").with("cell", "a").with("store-retry", "100ms"));
         Faults faults = eu.faults().orElseThrow();
         List<String> users = users(LOWER, 2);
         TestCells.proposeSplit(eu, "b");

@@ -55,7 +55,7 @@ class ClientPageTest {
     }
 
     private Node start(String region) {
-        return cluster.start(cluster.config(region).with("bootstrap", "true").with("cors-origins", pages.origin()));
+        return cluster.bootstrap(cluster.config(region).with("cors-origins", pages.origin()));
     }
 
     @AfterEach
@@ -142,10 +142,8 @@ class ClientPageTest {
     private Node startWithTokens(String secret) throws IOException {
         Path key = Files.writeString(dir.resolve("secret"), secret);
         Path jwt = Files.writeString(dir.resolve("jwt"), "auth=jwt\njwt-secret-file=" + key);
-        return cluster.start(cluster.config("ap")
-                .with("bootstrap", "true")
-                .with("cors-origins", pages.origin())
-                .with("config", jwt.toString()));
+        return cluster.bootstrap(
+                cluster.config("ap").with("cors-origins", pages.origin()).with("config", jwt.toString()));
     }
 
     @Test

@@ -36,11 +36,11 @@ class ComponentHealthTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) {
-        NodeConfig config = NodeConfig.of("test", "us", "us-1", dir).with("bootstrap", "true");
+        NodeConfig config = NodeConfig.of("test", "us", "us-1", dir);
         for (String port : List.of("http", "admin", "gossip")) {
             config = config.with(port, "127.0.0.1:0");
         }
-        node = NodeInstance.start(config, Optional.empty());
+        node = NodeInstance.start(TestCluster.foundIfFirst(config), Optional.empty());
         Awaitility.await().until(() -> node.view.notReady().isEmpty());
         node.health.close();
     }

@@ -94,7 +94,6 @@ class CrossRegionTrafficTest {
         NodeConfig config = new TestCluster(dir.resolve(name))
                 .config(region)
                 .with("name", name)
-                .with("bootstrap", String.valueOf(nodes.isEmpty()))
                 .with("heartbeat", "300ms")
                 .with("relay-grace", "2min")
                 .with(
@@ -102,7 +101,7 @@ class CrossRegionTrafficTest {
                         nodes.stream()
                                 .map(node -> "127.0.0.1:" + node.gossipAddress().getPort())
                                 .toArray(String[]::new));
-        Node node = Node.start(config);
+        Node node = Node.start(TestCluster.foundIfFirst(config));
         nodes.add(node);
         await().until(() -> node.view().notReady().isEmpty());
         return node;

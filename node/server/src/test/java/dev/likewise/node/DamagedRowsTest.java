@@ -76,7 +76,7 @@ class DamagedRowsTest {
         int shard = cluster.get(region).view().placement().shardOf(BAD);
         cluster.stop(region);
         damageOfShard.accept(shard);
-        return cluster.start(settings.apply(cluster.config(region).with("bootstrap", "true")));
+        return cluster.bootstrap(settings.apply(cluster.config(region)));
     }
 
     private Node withUnreadableRegister(String region, UnaryOperator<NodeConfig> settings) {
@@ -256,7 +256,7 @@ class DamagedRowsTest {
     @Test
     void recoveryTakesAnUnreadableLikeFromItsDeltaAndReportsTheRow() throws Exception {
         Node us = cluster.bootstrap("us");
-        Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true").with("drain-timeout", "200ms"));
+        Node eu = cluster.bootstrap(cluster.config("eu").with("drain-timeout", "200ms"));
         // With an erasure, the recovery also checks each write against it.
         us.erasures()
                 .erase(List.of(new Erasure(Erasure.Kind.USER, "gone")))

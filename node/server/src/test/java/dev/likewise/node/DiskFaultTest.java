@@ -26,7 +26,7 @@ class DiskFaultTest {
     @BeforeEach
     void start(@TempDir Path dir) {
         cluster = new TestCluster(dir);
-        node = cluster.start(cluster.config("us").with("bootstrap", "true").with("store-retry", "50ms"));
+        node = cluster.bootstrap(cluster.config("us").with("store-retry", "50ms"));
     }
 
     @AfterEach

@@ -151,8 +151,7 @@ class FeaturesTest {
         List<String> optional = List.of("rankings", "sample-scans", "views");
         try (Site site = new Site(dir)) {
             Node all = site.start("us");
-            Node onlyLikes =
-                    site.start("eu", "eu-1", config -> config.with("features").with("bootstrap", "false"));
+            Node onlyLikes = site.start("eu", "eu-1", config -> config.with("features"));
             site.as(all, "ann").comment("p", "first");
             site.as(onlyLikes, "bob").call("POST", "/v1/posts/p/likes").is(201);
             site.as(onlyLikes, "app", "posts:write")
@@ -218,7 +217,7 @@ class FeaturesTest {
     void nodeRelaysAndLaterServesTheDataOfADisabledFeature() throws IOException {
         try (Site site = new Site(dir)) {
             Node us = site.start("us");
-            site.start("eu", "eu-1", config -> config.with("features").with("bootstrap", "false"));
+            site.start("eu", "eu-1", config -> config.with("features"));
             site.as(us, "ann").comment("p", "Hello from the US");
             site.as(us, "ann").call("PUT", "/v1/me/relations/shares/p").is(201);
             site.cluster.awaitConverged();

@@ -49,7 +49,7 @@ class LoadBalancerTest {
 
     @BeforeEach
     void startRegion() {
-        nodes.add(Node.start(config("us-1").with("bootstrap", "true")));
+        nodes.add(Node.start(TestCluster.foundIfFirst(config("us-1"))));
         nodes.add(Node.start(config("us-2")
                 .with("peer", "127.0.0.1:" + nodes.get(0).gossipAddress().getPort())));
         for (Node node : nodes) {

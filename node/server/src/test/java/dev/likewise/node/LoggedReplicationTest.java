@@ -40,10 +40,8 @@ class LoggedReplicationTest {
     Path dir;
 
     private static Node start(TestCluster cluster, String region) {
-        return cluster.start(cluster.config(region)
-                .with("bootstrap", "true")
-                .with("anti-entropy-interval", "200ms")
-                .with("store-retry", "50ms"));
+        return cluster.bootstrap(
+                cluster.config(region).with("anti-entropy-interval", "200ms").with("store-retry", "50ms"));
     }
 
     /** Sends bytes that no peer would send. */

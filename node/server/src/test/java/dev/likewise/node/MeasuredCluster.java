@@ -33,8 +33,8 @@ public final class MeasuredCluster implements AutoCloseable {
      */
     public MeasuredCluster(Path dir, UnaryOperator<NodeConfig> customize) {
         cluster = new TestCluster(dir);
-        us = cluster.start(customize.apply(cluster.config("us").with("bootstrap", "true")));
-        eu = cluster.start(customize.apply(cluster.config("eu").with("bootstrap", "true")));
+        us = cluster.bootstrap(customize.apply(cluster.config("us")));
+        eu = cluster.bootstrap(customize.apply(cluster.config("eu")));
         awaitIn(
                 us,
                 scrape -> assertThat(scrape.sum("likewise_link_up", "peer", "eu/eu-1"))

@@ -59,14 +59,12 @@ class MultiNodeRegionTest {
     private void start(int count, String... settings) {
         cluster = new TestCluster(dir);
         for (int i = 1; i <= count; i++) {
-            NodeConfig config = cluster.config("eu", "eu-" + i)
-                    .with("bootstrap", "true")
-                    .with("link-timeout", "60s")
-                    .with("drain-timeout", "200ms");
+            NodeConfig config =
+                    cluster.config("eu", "eu-" + i).with("link-timeout", "60s").with("drain-timeout", "200ms");
             for (int s = 0; s < settings.length; s += 2) {
                 config = config.with(settings[s], settings[s + 1]);
             }
-            nodes.add(cluster.start(config));
+            nodes.add(cluster.bootstrap(config));
         }
         a = nodes.get(0);
         b = nodes.get(1);

@@ -189,8 +189,7 @@ class NodeTest {
     @Test
     void countArrivesBeforeTheLikersAfterAPartition() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(cluster.config("us")
-                    .with("bootstrap", "true")
+            Node us = cluster.bootstrap(cluster.config("us")
                     .with("link-timeout", "5s")
                     .with("window-bytes", "1KiB")
                     .with("step-inputs", "50"));
@@ -251,9 +250,8 @@ class NodeTest {
     @Test
     void nodeSendsPendingDeltasBeforeShutdown() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("drain-timeout", "2min"));
-            Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true"));
+            Node us = cluster.bootstrap(cluster.config("us").with("drain-timeout", "2min"));
+            Node eu = cluster.bootstrap(cluster.config("eu"));
             await().until(() -> isUp(us) && isUp(eu));
             us.faults()
                     .orElseThrow()

@@ -77,7 +77,6 @@ class ProxiedPageTest {
 
     private Node start(Map<String, String> more) {
         NodeConfig config = cluster.config("us")
-                .with("bootstrap", "true")
                 .with("http", "127.0.0.1:" + port)
                 .with("live-heartbeat", "2s")
                 .with("cors-origins", pages.origin());
@@ -86,7 +85,7 @@ class ProxiedPageTest {
         config.effective().forEach((name, value) -> flags.put(name, List.of(value)));
         flags.values().removeIf(List.of("")::equals);
         more.forEach((name, value) -> flags.put(name, List.of(value)));
-        return cluster.start(NodeConfig.parse(flags, Map.of()));
+        return cluster.bootstrap(NodeConfig.parse(flags, Map.of()));
     }
 
     /**

@@ -41,7 +41,6 @@ class RegionMembershipTest {
                 .config(region)
                 .with("name", name)
                 .with("data", dir.resolve(name).toString())
-                .with("bootstrap", "true")
                 .with(
                         "peer",
                         nodes.stream()
@@ -53,7 +52,7 @@ class RegionMembershipTest {
     }
 
     private Node ready(NodeConfig config) {
-        Node node = Node.start(config);
+        Node node = Node.start(TestCluster.foundIfFirst(config));
         nodes.add(node);
         await().pollInterval(Duration.ofMillis(1))
                 .until(() -> node.view().notReady().isEmpty());

@@ -30,7 +30,7 @@ class SilentDataLossTest {
     Path dir;
 
     private static Node start(TestCluster cluster, NodeConfig config) {
-        return cluster.start(config.with("bootstrap", "true").with("anti-entropy-interval", "200ms"));
+        return cluster.bootstrap(config.with("anti-entropy-interval", "200ms"));
     }
 
     private static double mismatches(Node node) {

@@ -21,15 +21,18 @@ class StartTest {
     Path dir;
 
     @Test
-    void emptyDirectoryRequiresBootstrapOrPeers() {
-        assertRejected(config().with("bootstrap"), "is empty (expected: --bootstrap");
+    void emptyDirectoryRequiresInitOrPeers() {
+        assertThatExceptionOfType(StartException.class)
+                .isThrownBy(() -> Node.start(config()))
+                .withMessageContainingAll("is empty", "--peer", "--init");
+        assertThat(dir).isEmptyDirectory();
     }
 
     @Test
     void nodesThatWereStartedTooEarlyFormAClusterOnceOneIsInitialized() {
         String euAddress = "127.0.0.1:" + FreePorts.next();
         String usAddress = "127.0.0.1:" + FreePorts.next();
-        NodeConfig eu = config().with("bootstrap").with("gossip", euAddress).with("peer", euAddress, usAddress);
+        NodeConfig eu = config().with("gossip", euAddress).with("peer", euAddress, usAddress);
         NodeConfig us = eu.with("region", "us").with("data", dir + "/us").with("gossip", usAddress);
         try (Node other = Node.start(us)) {
             try (Node early = Node.start(eu)) {
@@ -51,19 +54,19 @@ class StartTest {
 
     @Test
     void directoryOfAnotherNodeIsRejected() {
-        Node.start(config()).close();
+        start(config()).close();
 
         assertRejected(config().with("cluster", "other"), "belongs to cluster 'test', not 'other'");
         assertRejected(config().with("shards", "8"), "was created with 4 shards");
         assertRejected(config().with("spread", "2"), "spread 1");
         assertRejected(config().with("region", "us"), "(expected: us/eu-1)");
         assertRejected(config().with("name", "eu-2"), "(expected: eu/eu-2)");
-        Node.start(config()).close();
+        start(config()).close();
     }
 
     @Test
     void directoryInUseIsRejected() {
-        try (Node first = Node.start(config())) {
+        try (Node first = start(config())) {
             assertThat(first.view().notReady()).isEmpty();
             assertRejected(config(), "in use");
         }
@@ -71,7 +74,7 @@ class StartTest {
 
     @Test
     void nodeRejectsWritesAfterItsDirectoryIsDeleted() throws Exception {
-        try (Node node = Node.start(config())) {
+        try (Node node = start(config())) {
             Trees.remove(dir.resolve("data"));
 
             await().untilAsserted(() -> assertThat(node.view().notReady())
@@ -87,7 +90,7 @@ class StartTest {
     @Test
     void nodeRejectsWritesAfterItsDirectoryIsReplaced() throws Exception {
         Path data = dir.resolve("data");
-        try (Node node = Node.start(config())) {
+        try (Node node = start(config())) {
             Files.move(data, dir.resolve("moved"));
             Files.createDirectory(data);
             await().until(() -> node.view().notReady().isPresent());
@@ -104,7 +107,7 @@ class StartTest {
     @Test
     void addressInUseIsReportedAndLeavesNothingRunning() {
         NodeConfig other = config().with("data", dir.resolve("other").toString());
-        try (Node first = Node.start(config())) {
+        try (Node first = start(config())) {
             String http = "127.0.0.1:" + first.httpAddress().getPort();
             String gossip = "127.0.0.1:" + first.gossipAddress().getPort();
             String admin = "127.0.0.1:" + first.adminAddress().getPort();
@@ -112,7 +115,7 @@ class StartTest {
             assertRejected(other.with("gossip", gossip), inUse("gossip", gossip));
             assertRejected(other.with("admin", admin), inUse("admin", admin));
         }
-        Node.start(other).close();
+        start(other).close();
     }
 
     private static String inUse(String setting, String address) {
@@ -122,7 +125,7 @@ class StartTest {
     }
 
     @Test
-    void bootstrapRejectsADirectoryWithUnrelatedFiles() throws Exception {
+    void initRejectsADirectoryWithUnrelatedFiles() throws Exception {
         Files.createDirectories(dir.resolve("data"));
         Files.writeString(dir.resolve("data").resolve("thesis.txt"), "x");
 
@@ -135,15 +138,15 @@ class StartTest {
         Files.createDirectories(dir.resolve("data").resolve("db.new"));
         Files.createDirectories(dir.resolve("data").resolve("lost+found"));
 
-        Node.start(config()).close();
+        start(config()).close();
     }
 
     @Test
     void faultsAreAvailableOnlyInChaosMode() {
-        try (Node node = Node.start(config())) {
+        try (Node node = start(config())) {
             assertThat(node.faults()).isEmpty();
         }
-        try (Node node = Node.start(config().with("chaos", "true"))) {
+        try (Node node = start(config().with("chaos", "true"))) {
             assertThat(node.faults()).isPresent();
         }
     }
@@ -151,16 +154,19 @@ class StartTest {
     private NodeConfig config() {
         return NodeConfig.of("test", "eu", "eu-1", dir.resolve("data"))
                 .with(LenientSettings.NODE)
-                .with("bootstrap", "true")
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")
                 .with("gossip", "127.0.0.1:0")
                 .with("shards", "4");
     }
 
+    private static Node start(NodeConfig config) {
+        return Node.start(TestCluster.foundIfFirst(config));
+    }
+
     private static void assertRejected(NodeConfig config, String reason) {
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> Node.start(config).close())
+                .isThrownBy(() -> start(config).close())
                 .withMessageContaining(reason);
     }
 }

@@ -204,7 +204,7 @@ class StoreDamageTest {
     }
 
     @Test
-    void loneNodeWhoseStoreIsGoneDoesNotBootstrapAgain() throws Exception {
+    void loneNodeWhoseStoreIsGoneCannotFoundAnotherCluster() throws Exception {
         likes(cluster.bootstrap("us"), 0, 50);
         cluster.stop("us");
         Files.move(dir.resolve("us/db"), dir.resolve("moved"));

@@ -36,7 +36,7 @@ public final class TestCells implements AutoCloseable {
         this.dir = dir;
     }
 
-    /** Bootstraps a cell with one node in each region. */
+    /** Founds a cell with one node in each region. */
     public TestCluster cell(String name, String... regions) {
         return cell(name, UnaryOperator.identity(), regions);
     }
@@ -46,8 +46,7 @@ public final class TestCells implements AutoCloseable {
         TestCluster cluster = new TestCluster(dir.resolve(name));
         cells.put(name, cluster);
         for (String region : regions) {
-            Node node = cluster.start(
-                    settings.apply(cluster.config(region).with("cell", name).with("bootstrap", "true")));
+            Node node = cluster.bootstrap(settings.apply(cluster.config(region).with("cell", name)));
             cellUrls.add(name + "=" + adminUrl(node));
         }
         return cluster;
@@ -65,7 +64,7 @@ public final class TestCells implements AutoCloseable {
         return "http://127.0.0.1:" + node.adminAddress().getPort();
     }
 
-    /** Returns the settings of a gateway: free ports, and all cells that were bootstrapped. */
+    /** Returns the settings of a gateway: free ports, and all cells that were founded. */
     public GatewayConfig config(String region) {
         return GatewayConfig.of(region)
                 .with("http", "127.0.0.1:0")

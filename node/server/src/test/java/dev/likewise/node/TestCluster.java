@@ -11,6 +11,7 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.LenientSettings;
@@ -79,17 +80,34 @@ public final class TestCluster implements AutoCloseable {
         return config.with("peer", peers);
     }
 
-    /** Starts a region's node as a bootstrap node. */
     public Node bootstrap(String region) {
-        return start(config(region).with("bootstrap", "true"));
+        return bootstrap(config(region));
+    }
+
+    /** Starts a node and waits until it is ready. An empty node without peers founds a cluster. */
+    public Node bootstrap(NodeConfig config) {
+        return ready(start(foundIfFirst(config)));
     }
 
     /**
      * As {@link #bootstrap}, but the node also serves all nodes on its public port, like the first node of {@code dev}.
      */
     public Node bootstrapServingAll(String region) {
-        NodeConfig config = config(region).with("bootstrap", "true");
-        return taken(config, Node.start(withFixedPorts(config), regions));
+        NodeConfig config = foundIfFirst(config(region));
+        return ready(taken(config, Node.start(withFixedPorts(config), regions)));
+    }
+
+    /** Founds a cluster if the node has neither peers nor a store. Returns its argument. */
+    public static NodeConfig foundIfFirst(NodeConfig config) {
+        if (config.peers().isEmpty() && !RocksNodeStore.exists(config.data())) {
+            Node.initialize(config);
+        }
+        return config;
+    }
+
+    private static Node ready(Node node) {
+        Awaitility.await().until(() -> node.view().notReady().isEmpty());
+        return node;
     }
 
     public Node start(NodeConfig config) {
@@ -110,10 +128,6 @@ public final class TestCluster implements AutoCloseable {
     private Node taken(NodeConfig config, Node node) {
         nodes.put(key(config.region(), config.name()), node);
         regions.add(config, node);
-        if (config.bootstrap()) {
-            // A bootstrap node first checks whether a peer has data.
-            Awaitility.await().until(() -> node.view().notReady().isEmpty());
-        }
         return node;
     }
 

@@ -120,13 +120,13 @@ public final class ThroughGateway implements BeforeAllCallback, AfterAllCallback
      */
     public static Node start(TestCluster cluster, NodeConfig config) {
         if (!on) {
-            return cluster.start(config);
+            return cluster.bootstrap(config);
         }
-        Node first = cluster.start(config.with("cell", "a"));
+        Node first = cluster.bootstrap(config.with("cell", "a"));
         TestCluster secondCell = SECOND_CELLS.computeIfAbsent(cluster, unused -> new TestCluster(newDirectory()));
         NodeConfig usual = secondCell.config(config.region(), config.name());
         String peers = usual.effective().get("peer");
-        Node second = secondCell.start(config.with("cell", "b")
+        Node second = secondCell.bootstrap(config.with("cell", "b")
                 .with("data", usual.data().toString())
                 .with("peer", peers.isEmpty() ? new String[0] : peers.split(", ?")));
         // An additional region must not create a second map.

@@ -77,7 +77,7 @@ final class ProcessCluster implements Cluster {
         for (String region : regions) {
             for (int node = 1; node <= nodes; node++) {
                 all.add(new ProcessSite(
-                        home, Role.BOOTSTRAP_NODE, region, region + "-" + node, nodes == 1, host(region, node), tools));
+                        home, Role.NODE, region, region + "-" + node, nodes == 1, host(region, node), tools));
             }
         }
         startAll(all, all);
@@ -86,10 +86,9 @@ final class ProcessCluster implements Cluster {
     /** Creates the nodes of later cells too, so that a partition also applies to those that start while it lasts. */
     private void startCells() throws IOException {
         for (String cell : CELLS) {
-            Role role = cell.equals(CELLS.get(0)) ? Role.BOOTSTRAP_NODE : Role.JOINING_NODE;
             for (String region : regions) {
                 String host = host(region, CELLS.indexOf(cell) + 1);
-                ProcessSite node = new ProcessSite(home, role, region, cell + "-" + region, false, host, tools);
+                ProcessSite node = new ProcessSite(home, Role.NODE, region, cell + "-" + region, false, host, tools);
                 all.add(node);
                 node.process().with("--cell=" + cell);
                 cells.computeIfAbsent(cell, name -> new ArrayList<>()).add(node);

@@ -383,7 +383,7 @@ final class ProcessFaults {
             if (cluster.siblings(site).isEmpty()) {
                 http.call("POST", operator.adminUrl() + "/v1/admin/retire", "{\"replica\":\"" + replica + "\"}");
             }
-            site.join();
+            site.start();
         } finally {
             linkFaultLock.unlock();
         }

@@ -32,8 +32,7 @@ final class ProcessSite implements Site, AutoCloseable {
 
     /** How the process is started. */
     enum Role {
-        BOOTSTRAP_NODE,
-        JOINING_NODE,
+        NODE,
         GATEWAY
     }
 
@@ -114,16 +113,9 @@ final class ProcessSite implements Site, AutoCloseable {
     /** Starts the process without waiting for it. */
     void launch() {
         switch (role) {
-            case BOOTSTRAP_NODE -> process.start(peers);
-            case JOINING_NODE -> process.join(peers);
+            case NODE -> process.start(peers);
             case GATEWAY -> process.startGateway();
         }
-    }
-
-    /** Starts the node on an empty disk, and waits until it has joined the others. */
-    void join() {
-        process.join(peers);
-        process.awaitReady();
     }
 
     @Override

@@ -102,14 +102,29 @@ public final class NodeProcess implements AutoCloseable {
         throw new IllegalStateException("no free port on the loopback");
     }
 
-    /** Bootstraps a cluster with the peers, or restarts the node. Does not wait until the node is ready. */
+    /**
+     * Starts or restarts the node, and does not wait until it is ready. The first of these nodes to start founds their
+     * cluster, unless it has a store.
+     */
     public void start(List<NodeProcess> peers) {
-        start(peers, List.of("--bootstrap"));
+        if (starts == 0 && peers.stream().allMatch(peer -> peer.starts == 0) && !Files.exists(data.resolve("db"))) {
+            init();
+        }
+        launch(nodeCommand(peers));
     }
 
-    /** As {@link #start}, but joins an existing cluster with an empty disk. */
-    public void join(List<NodeProcess> peers) {
-        start(peers, List.of());
+    /** Founds a cluster in the node's empty directory. */
+    void init() {
+        List<String> command = nodeCommand(List.of());
+        command.add("--init");
+        try (ChildProcess init = run(command, home.resolve(name + ".init.log"))) {
+            if (init.awaitExit() != 0) {
+                throw new IllegalStateException(init.output());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Starts a gateway instead of a node. Its settings must include {@code cell-url}. */
@@ -117,21 +132,25 @@ public final class NodeProcess implements AutoCloseable {
         launch(new ArrayList<>(List.of("gateway")));
     }
 
-    private void start(List<NodeProcess> peers, List<String> more) {
+    private List<String> nodeCommand(List<NodeProcess> peers) {
         List<String> arguments = new ArrayList<>(List.of(
                 "node",
                 "--cluster=process-test",
                 "--name=" + name,
                 "--data=" + data,
                 "--gossip=" + host + ":" + gossip));
-        arguments.addAll(more);
         peers.stream()
                 .filter(peer -> peer != this)
                 .forEach(peer -> arguments.add("--peer=" + peer.host + ":" + peer.gossip));
-        launch(arguments);
+        return arguments;
     }
 
     private void launch(List<String> arguments) {
+        child = run(arguments, home.resolve(name + ".log"));
+        starts++;
+    }
+
+    private ChildProcess run(List<String> arguments, Path log) {
         if (closed) {
             throw new IllegalStateException(name + " is closed");
         }
@@ -140,15 +159,12 @@ public final class NodeProcess implements AutoCloseable {
             arguments.add("--features=all");
         }
         arguments.addAll(settings);
-        Path log = home.resolve(name + ".log");
         if (launcher == null) {
-            child = ChildProcess.run(log, wrapper, arguments);
-        } else {
-            arguments.addAll(0, List.of("env", "LIKEWISE_NO_BUILD=1", launcher.toString()));
-            arguments.addAll(0, wrapper);
-            child = ChildProcess.start(log, arguments);
+            return ChildProcess.run(log, wrapper, arguments);
         }
-        starts++;
+        arguments.addAll(0, List.of("env", "LIKEWISE_NO_BUILD=1", launcher.toString()));
+        arguments.addAll(0, wrapper);
+        return ChildProcess.start(log, arguments);
     }
 
     /** Waits until the node accepts requests. */

@@ -74,7 +74,7 @@ final class ContainerRegion implements Site {
 
     /** Starts a new container, which joins the existing cluster, and waits until it accepts writes. */
     void create() {
-        container.withSetting("bootstrap", "false").start();
+        container.start();
         lookUpPorts();
     }
 

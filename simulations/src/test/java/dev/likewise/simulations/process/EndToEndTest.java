@@ -191,7 +191,7 @@ class EndToEndTest {
         assertThat(like(us1.url(), "sibling", "alice").path("durability").asText())
                 .isEqualTo("node");
 
-        us2.join(cluster);
+        us2.start(cluster);
         us2.awaitReady();
         heal();
         awaitCountEverywhere("sibling", 21);

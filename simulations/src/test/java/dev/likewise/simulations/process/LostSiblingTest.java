@@ -157,7 +157,7 @@ class LostSiblingTest {
     }
 
     private void rejoin() {
-        victim.join(all);
+        victim.start(all);
         victim.awaitReady();
     }
 

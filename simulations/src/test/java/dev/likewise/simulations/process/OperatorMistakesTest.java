@@ -143,6 +143,7 @@ class OperatorMistakesTest {
         us.loseDisk();
         NodeProcess sibling = node("sibling", "us", "us-2");
         List<NodeProcess> region = List.of(us, sibling);
+        us.init();
         region.forEach(node -> node.start(region));
         region.forEach(NodeProcess::awaitReady);
         tap("POST", us, 100, 120);

@@ -153,9 +153,10 @@ final class Deployment implements AutoCloseable {
                 .expectExit(0);
     }
 
+    /** Starts an empty node, which founds a cluster unless it has a peer. */
     Program node(String cell, String region, String... settings) throws IOException {
         Program node = program(cell + "-" + region, ROOT.resolve("likewise"));
-        return node.with(
+        node.with(
                         "node",
                         "--cluster=test",
                         "--cell=" + cell,
@@ -165,8 +166,13 @@ final class Deployment implements AutoCloseable {
                         "--http=" + node.http,
                         "--admin=" + node.admin,
                         "--gossip=" + node.gossip)
-                .with(LenientSettings.forNode(settings))
-                .start();
+                .with(LenientSettings.forNode(settings));
+        if (Stream.of(settings).noneMatch(setting -> setting.startsWith("--peer"))) {
+            node.command.add("--init");
+            assertThat(node.start().process.onExit().join().exitValue()).isZero();
+            node.command.remove("--init");
+        }
+        return node.start();
     }
 
     Program gateway(Program... nodes) throws IOException {

@@ -72,7 +72,7 @@ class KillTest {
         System.out.println("KillTest: -Dseed=" + SEED);
         try (Deployment started = new Deployment(dir)) {
             deployment = started;
-            nodes.addAll(List.of(deployment.node("a", "us", "--bootstrap"), deployment.node("b", "us", "--bootstrap")));
+            nodes.addAll(List.of(deployment.node("a", "us"), deployment.node("b", "us")));
             instances = List.of(
                     deployment.application("streams-1", "streams"), deployment.application("streams-2", "streams"));
             workers = List.of(

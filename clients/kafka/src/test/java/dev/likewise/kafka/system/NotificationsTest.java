@@ -69,8 +69,8 @@ class NotificationsTest {
         receiver.start();
         try (Deployment started = new Deployment(dir)) {
             deployment = started;
-            Program first = deployment.node("a", "us", "--bootstrap", "--relation=follows");
-            Program second = deployment.node("b", "us", "--bootstrap", "--relation=follows");
+            Program first = deployment.node("a", "us", "--relation=follows");
+            Program second = deployment.node("b", "us", "--relation=follows");
             gateway = deployment.gateway(List.of("--relation=follows"), first.awaitReady(), second.awaitReady());
             try (Likewise likes = Likewise.builder()
                     .seed(gateway.url())

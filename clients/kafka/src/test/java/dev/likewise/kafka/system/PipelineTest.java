@@ -53,9 +53,7 @@ class PipelineTest {
     void devStreamsEverythingAndFollowsALostDiskAndAnErasure() throws Exception {
         try (Deployment deployment = new Deployment(dir)) {
             Readers readers = deployment.readers;
-            Program us = deployment
-                    .node("main", "us", "--bootstrap", "--relation=follows")
-                    .awaitReady();
+            Program us = deployment.node("main", "us", "--relation=follows").awaitReady();
             Program eu = deployment
                     .node("main", "eu", "--peer=" + us.gossip, "--relation=follows")
                     .awaitReady();
@@ -136,7 +134,7 @@ class PipelineTest {
     void devReportsAWrongTokenAndAMissingBrokerInAFewLines() throws Exception {
         try (Deployment deployment = new Deployment(dir)) {
             Path secret = Files.writeString(dir.resolve("secret"), "0123456789abcdef".repeat(4));
-            Program node = deployment.node("main", "us", "--bootstrap", "--auth=jwt", "--jwt-secret-file=" + secret);
+            Program node = deployment.node("main", "us", "--auth=jwt", "--jwt-secret-file=" + secret);
             deployment.javaOptions = deployment.javaOptions.replace(" -Dlog=INFO", "");
 
             Program denied = deployment.application(
@@ -159,7 +157,7 @@ class PipelineTest {
         try (Postgres postgres = new Postgres(dir);
                 Deployment deployment = new Deployment(dir)) {
             Path secret = Files.writeString(dir.resolve("secret"), "0123456789abcdef".repeat(4));
-            Program node = deployment.node("main", "us", "--bootstrap", "--auth=jwt", "--jwt-secret-file=" + secret);
+            Program node = deployment.node("main", "us", "--auth=jwt", "--jwt-secret-file=" + secret);
             Program streams = deployment.application("streams", "streams");
             Program worker = deployment.worker("worker", true, Deployment.TARGET.resolve("jdbc-sink"));
             String token = deployment
@@ -242,9 +240,8 @@ class PipelineTest {
     @Test
     void connectorSwitchesToAnotherClusterOnlyAfterItsOffsetsAreDeleted() throws Exception {
         try (Deployment deployment = new Deployment(dir)) {
-            Program own = deployment.node("main", "us", "--bootstrap");
-            Program staging = deployment.gateway(
-                    deployment.node("a", "us", "--bootstrap"), deployment.node("b", "us", "--bootstrap"));
+            Program own = deployment.node("main", "us");
+            Program staging = deployment.gateway(deployment.node("a", "us"), deployment.node("b", "us"));
             deployment.application("streams", "streams");
             Program worker = deployment.worker("worker", true);
             deployment.cli(

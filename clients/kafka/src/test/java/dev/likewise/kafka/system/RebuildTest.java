@@ -63,7 +63,7 @@ class RebuildTest {
 
     @Test
     void rebuiltClusterEqualsTheLostOneAndThePipelineResumesWithoutRepeatingAnything() throws Exception {
-        node = node("us", "--bootstrap");
+        node = node("us");
         Program eu = node("eu", "--peer=" + node.gossip);
         Program streams = deployment.application(
                 "streams", "streams", "likewise.notifications.enabled=true", "likewise.notifications.hold.ms=0");
@@ -109,7 +109,7 @@ class RebuildTest {
         assertThat(dump("likes.ndjson.gz", IMPATIENT).expectExit(1)).contains("start an instance");
         streams.start();
         assertThat(dump("likes.ndjson.gz").expectExit(0)).contains("Wrote").doesNotContain("WARN");
-        node = node("ap", "--bootstrap").awaitReady();
+        node = node("ap").awaitReady();
         deployment.cli("import", dir.resolve("likes.ndjson.gz").toString(), "--admin=" + node.admin);
 
         String completed = Ids.pseudonym("user", "erasing");
@@ -147,7 +147,7 @@ class RebuildTest {
 
     @Test
     void dumpFailsInsteadOfWritingAPartOfTheCluster() throws Exception {
-        node = node("us", "--bootstrap").awaitReady();
+        node = node("us").awaitReady();
         assertThat(dump("none.gz").expectExit(2)).contains(CHANGELOG + " does not exist");
         useEveryFeature();
         Program dev = deployment.application("dev", "dev", "likewise.urls=" + node.url(), "likewise.include=");
@@ -197,9 +197,10 @@ class RebuildTest {
         }
     }
 
-    private Program node(String region, String membership) throws Exception {
-        return deployment.node(
-                "main", region, membership, "--relation=follows", "--relation=saves", "--views-interval=1s");
+    private Program node(String region, String... peer) throws Exception {
+        List<String> settings = new ArrayList<>(List.of(peer));
+        settings.addAll(List.of("--relation=follows", "--relation=saves", "--views-interval=1s"));
+        return deployment.node("main", region, settings.toArray(String[]::new));
     }
 
     private Program dump(String file, String... settings) throws Exception {

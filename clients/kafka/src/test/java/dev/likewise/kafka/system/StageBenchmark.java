@@ -51,7 +51,7 @@ public final class StageBenchmark {
 
     private StageBenchmark(Deployment deployment) throws IOException {
         this.deployment = deployment;
-        node = deployment.node("main", "us", "--bootstrap").awaitReady();
+        node = deployment.node("main", "us").awaitReady();
     }
 
     /** The property {@code baseline} may name the launcher of a version that has {@code likewise sink kafka}. */

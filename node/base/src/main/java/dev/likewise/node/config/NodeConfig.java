@@ -146,11 +146,6 @@ public final class NodeConfig {
         return settings.node().data();
     }
 
-    /** Whether the node bootstraps a new cluster if its data directory is empty. */
-    public boolean bootstrap() {
-        return settings.node().bootstrap();
-    }
-
     /** Returns the gossip addresses of other nodes, as {@code host:port}. */
     public List<String> peers() {
         return settings.node().peers().stream().map(HostPort::toString).toList();

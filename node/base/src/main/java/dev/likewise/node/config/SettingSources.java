@@ -115,6 +115,9 @@ final class SettingSources {
     }
 
     private String suggestionFor(String name) {
+        if (name.equals("bootstrap")) {
+            return "no such setting; to found a cluster, run 'likewise node --init' once for its first node";
+        }
         return items.values().stream()
                 .filter(item -> isKnown(item.name()) && EditDistance.of(item.name(), name) <= 2)
                 .min(Comparator.comparingInt(item -> EditDistance.of(item.name(), name)))

@@ -63,15 +63,6 @@ public record Settings(
             Path data,
 
             @Setting(
-                    name = "bootstrap",
-                    agree = LOCAL,
-                    value = "false",
-                    help = "Start a new cluster if this node has never joined one. A node with peers joins the first"
-                            + " one that has data, and starts a cluster only after it has met all of them. Ignored"
-                            + " afterward.")
-            boolean bootstrap,
-
-            @Setting(
                     name = "shards",
                     agree = HANDSHAKE,
                     value = "16",

@@ -37,7 +37,6 @@ class NodeConfigTest {
         assertThat(config.settings().replication().maxClockDriftMillis()).isEqualTo(500);
         assertThat(config.settings().engine().writers()).isPositive();
         assertThat(config.peers()).isEmpty();
-        assertThat(config.bootstrap()).isFalse();
     }
 
     @Test
@@ -97,13 +96,21 @@ class NodeConfigTest {
     }
 
     @Test
-    void aFlagAloneMeansTrueAndPeersMayBeRepeated() {
+    void bootstrapIsRejectedInFavorOfInit() {
         Map<String, List<String>> flags = new TreeMap<>(REQUIRED);
         flags.put("bootstrap", List.of());
+
+        assertThatThrownBy(() -> NodeConfig.parse(flags, Map.of())).hasMessageContaining("likewise node --init");
+    }
+
+    @Test
+    void aFlagAloneMeansTrueAndPeersMayBeRepeated() {
+        Map<String, List<String>> flags = new TreeMap<>(REQUIRED);
+        flags.put("chaos", List.of());
         flags.put("peer", List.of("a:1,b:2", "[::1]:3"));
         NodeConfig config = NodeConfig.parse(flags, Map.of());
 
-        assertThat(config.bootstrap()).isTrue();
+        assertThat(config.effective().get("chaos")).isEqualTo("true");
         assertThat(config.peers()).containsExactly("a:1", "b:2", "[::1]:3");
     }
 
@@ -123,7 +130,7 @@ class NodeConfigTest {
                     writers | 0 | writers: '0' in --writers (expected: 1 to 256)
                     memory-budget | 32767 | memory-budget: '32767' in --memory-budget (expected: a size from 32KiB to 1024GiB)
                     memory-budget | -1 | memory-budget: '-1' in --memory-budget (expected: a size from 32KiB to 1024GiB)
-                    bootstrap | yes | bootstrap: 'yes' in --bootstrap (expected: true or false)
+                    chaos | yes | chaos: 'yes' in --chaos (expected: true or false)
                     auth | basic | auth: 'basic' in --auth (expected: none or jwt or visitor or jwt,visitor or none,visitor)
                     auth | jwt | auth: jwt (expected: with jwt-issuer and jwt-audience, or with jwt-secret-file)
                     jwt-issuer | a b | jwt-issuer: 'a b' in --jwt-issuer (expected: 1 to 255 characters without spaces)
@@ -392,8 +399,7 @@ class NodeConfigTest {
         NodeConfig config = NodeConfig.of("c", "eu", "eu-1", dir)
                 .with("peer", "a:1", "b:2")
                 .with("acks-timeout", "250ms")
-                .with("memory-budget", "1MiB")
-                .with("bootstrap", "true");
+                .with("memory-budget", "1MiB");
         Map<String, List<String>> again = new TreeMap<>();
         config.effective().forEach((name, value) -> {
             if (!value.isEmpty()) {

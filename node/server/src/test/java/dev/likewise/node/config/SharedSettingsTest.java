@@ -139,8 +139,7 @@ class SharedSettingsTest {
     void nodeRejectsOrReportsAPeerThatDiffers(String setting) throws IOException {
         Difference difference = difference(setting);
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with(difference.strict()));
+            Node us = cluster.bootstrap(cluster.config("us").with(difference.strict()));
             Node eu = cluster.start(cluster.config("eu").with(difference.lax()));
 
             if (NodeConfig.ITEMS.get(setting).setting().agree() == Agreement.HANDSHAKE) {

@@ -61,10 +61,8 @@ final class Workloads {
         try (TestCluster cluster = new TestCluster(dir);
                 InputStream trace = Files.newInputStream(dir.resolve(TRACE));
                 OutputStream results = Files.newOutputStream(dir.resolve(COSTS))) {
-            Node node = cluster.start(cluster.config("eu")
-                    .with("bootstrap", "true")
-                    .with("writers", "1")
-                    .with("redis", "127.0.0.1:0"));
+            Node node =
+                    cluster.bootstrap(cluster.config("eu").with("writers", "1").with("redis", "127.0.0.1:0"));
             new Workloads(node, trace).measureAll().store(results, null);
         }
     }

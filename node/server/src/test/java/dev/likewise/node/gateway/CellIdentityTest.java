@@ -224,12 +224,11 @@ class CellIdentityTest {
         NodeConfig same = nodes.config("eu")
                 .with("peer", new String[0])
                 .with("cell", "b")
-                .with("bootstrap", "true")
                 .with("admin", "127.0.0.1:" + nodes.get("eu").adminAddress().getPort());
 
         nodes.stop("eu");
         Trees.remove(same.data());
-        Node empty = nodes.start(same);
+        Node empty = nodes.bootstrap(same);
 
         await().untilAsserted(() -> assertThat(gateway.status().settingMismatches())
                 .singleElement()
@@ -276,7 +275,7 @@ class CellIdentityTest {
     }
 
     @Test
-    void separatelyBootstrappedCellsWithOneClusterNameRejectEachOther() throws Exception {
+    void separatelyFoundedCellsWithOneClusterNameRejectEachOther() throws Exception {
         Node a = cells.cell("a", "eu").get("eu");
         nodes = cells.cell("b", "eu");
         gateway = cells.gateway("eu");
@@ -340,7 +339,7 @@ class CellIdentityTest {
         String admin = "127.0.0.1:" + a().adminAddress().getPort();
         nodes.stop("eu");
 
-        Node empty = nodes.start(config("x-1").with("bootstrap", "true").with("admin", admin));
+        Node empty = nodes.bootstrap(config("x-1").with("admin", admin));
 
         await().untilAsserted(() -> assertThat(empty.view().health().issues())
                 .anyMatch(issue -> issue.level() == Health.Level.CRITICAL

@@ -89,8 +89,7 @@ class LinkErrorsTest {
                 "admin-tls-cert-file=" + Files.writeString(dir.resolve("cert"), expired.certificate())
                         + "\nadmin-tls-key-file=" + Files.writeString(dir.resolve("key"), expired.key()));
         try (TestCluster cluster = new TestCluster(dir.resolve("data"))) {
-            Node node =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("config", tls.toString()));
+            Node node = cluster.bootstrap(cluster.config("us").with("config", tls.toString()));
             String url = "https://127.0.0.1:" + node.adminAddress().getPort();
             try (Cells cells = new Cells(
                     config(url).with("cell-ca-file", ca.toString()),

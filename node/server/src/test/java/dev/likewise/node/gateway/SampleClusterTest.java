@@ -89,8 +89,7 @@ class SampleClusterTest {
         TestCluster cluster = cells.cell("a", "us");
         importLikes(cluster.get("us"), "p", 5_000);
         cluster.stop("us");
-        Node node = cluster.start(
-                cluster.config("us").with("bootstrap", "true").with("cell", "a").with("memory-budget", "4MiB"));
+        Node node = cluster.bootstrap(cluster.config("us").with("cell", "a").with("memory-budget", "4MiB"));
         Client viewer = at(node, "me");
         String follows = "follows=" + ids("stranger", 200) + ",u2500";
         eventually(() -> assertThat(sample(viewer, follows)).containsExactly("u2500", "u4999", "u4998"));

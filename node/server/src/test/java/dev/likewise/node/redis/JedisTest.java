@@ -44,7 +44,6 @@ class JedisTest {
         return ThroughGateway.start(
                 cluster,
                 cluster.config(region, name)
-                        .with("bootstrap", "true")
                         .with("redis", "127.0.0.1:0")
                         .with("spread", "4")
                         .with("live-tick", "100ms")

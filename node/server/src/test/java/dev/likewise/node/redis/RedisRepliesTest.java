@@ -40,8 +40,7 @@ class RedisRepliesTest {
     @Test
     void nodeMatchesTheTranscript() throws IOException {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node node = ThroughGateway.start(
-                    cluster, cluster.config("us").with("bootstrap", "true").with("redis", "127.0.0.1:0"));
+            Node node = ThroughGateway.start(cluster, cluster.config("us").with("redis", "127.0.0.1:0"));
             play(ThroughGateway.redis(node));
         }
     }

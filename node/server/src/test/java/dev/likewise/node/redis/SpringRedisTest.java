@@ -19,8 +19,7 @@ class SpringRedisTest {
     @Test
     void stringTemplateWritesAndReadsLikes(@TempDir Path dir) {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node node = ThroughGateway.start(
-                    cluster, cluster.config("us").with("bootstrap", "true").with("redis", "127.0.0.1:0"));
+            Node node = ThroughGateway.start(cluster, cluster.config("us").with("redis", "127.0.0.1:0"));
             LettuceConnectionFactory connections = new LettuceConnectionFactory(
                     "127.0.0.1", ThroughGateway.redis(node).getPort());
             connections.start();

@@ -23,7 +23,6 @@ import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.Successor;
-import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.wire.Build;
 import java.io.IOException;
@@ -96,10 +95,7 @@ public final class Replicator implements EngineListener, AutoCloseable {
     public InetSocketAddress start(InetSocketAddress http, Supplier<String> health) throws IOException {
         if (lifecycle.isPending(Phase.JOINING) && store.damage().isEmpty()) {
             LOG.info(
-                    store.startMode() == StartMode.BOOTSTRAP
-                            ? "bootstrapping: waiting for a peer with data, or until all peers are known to be empty;"
-                                    + " dialing {}"
-                            : "joining: waiting for a peer to provide a snapshot; dialing {}",
+                    "joining: waiting for a peer to provide a snapshot; dialing {}",
                     config.peers().isEmpty() ? "the known members" : String.join(", ", config.peers()));
         }
         String url = publicUrl(http);
@@ -154,9 +150,6 @@ public final class Replicator implements EngineListener, AutoCloseable {
                 new SplittableRandom(),
                 driver,
                 siblings.region());
-        if (store.startMode() == StartMode.BOOTSTRAP) {
-            gossip.allowFounding(config.replica().relayGraceMillis());
-        }
         if (retiringPreviousIncarnations) {
             gossip.retirePreviousIncarnations(this::previousIncarnationsRetired);
         }

@@ -179,7 +179,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         String advice;
         if (cluster().isNone()) {
             advice = "Give it a running --peer that has the data. To start a new cluster instead, stop one node"
-                    + " and run 'likewise node --init' with its settings, or restart it with --bootstrap.";
+                    + " and run 'likewise node --init' with its settings.";
         } else if (canJoin()) {
             advice = "If the cluster that it has met replaces its own, join that one.";
         } else if (awaited.isEmpty() && !standing.damaged().isEmpty()) {

@@ -91,15 +91,9 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
 
     /** Returns why this store needs an initial sync, in words for clients, or empty if it does not. */
     public Optional<String> whyJoining() {
-        return switch (startMode) {
-            case INITIALIZED -> Optional.empty();
-            case JOINING ->
-                Optional.of(home.isOnStandIn() ? "the store is damaged" : "joining: the initial sync is in progress");
-            case BOOTSTRAP ->
-                Optional.of("joining: this node is empty and has not reached a peer with data; a new cluster starts"
-                        + " once its nodes have met all their peers, so start those that 'likewise cluster peers'"
-                        + " shows as down; remove an address from --peer only if it has never had a node");
-        };
+        return startMode == StartMode.JOINING
+                ? Optional.of(home.isOnStandIn() ? "the store is damaged" : "joining: the initial sync is in progress")
+                : Optional.empty();
     }
 
     @Override

@@ -28,8 +28,7 @@ import java.util.stream.Stream;
  * If neither is intact, the marker still exists but has no lines, and its reader must assume the worst.
  *
  * <ul>
- *   <li>{@code joining}: the node is empty and has not completed its initial sync, or it is a bootstrap node that has
- *       not contacted a peer yet; the content distinguishes the two
+ *   <li>{@code joining}: the node is empty and has not completed its initial sync
  *   <li>{@code previous-incarnations}: the node started with an empty directory and has not yet retired its previous
  *       incarnations
  *   <li>{@code idempotency-from}: see {@link SiblingIdempotencyRecords}
@@ -51,7 +50,6 @@ public final class DataFiles {
     static final String DAMAGED = "damaged";
     static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
     private static final String JOINING = "joining";
-    private static final String BOOTSTRAP_MARKER = "This node bootstraps the cluster, unless a peer already has data.";
     static final String PREVIOUS_INCARNATIONS = "previous-incarnations";
     private static final String BACKED_UP = "backed-up";
     private static final String RESTORING = "restoring";
@@ -152,13 +150,7 @@ public final class DataFiles {
 
     /** Returns how an empty shard is to be interpreted in this directory. */
     public StartMode startMode() {
-        return read(JOINING)
-                .map(lines -> lines.contains(BOOTSTRAP_MARKER) ? StartMode.BOOTSTRAP : StartMode.JOINING)
-                .orElse(StartMode.INITIALIZED);
-    }
-
-    void markBootstrap() {
-        write(JOINING, List.of(BOOTSTRAP_MARKER));
+        return isJoining() ? StartMode.JOINING : StartMode.INITIALIZED;
     }
 
     void markJoining() {

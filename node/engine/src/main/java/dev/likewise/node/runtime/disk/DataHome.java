@@ -4,7 +4,6 @@ import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.StoreSettings;
@@ -35,8 +34,7 @@ import org.slf4j.LoggerFactory;
  * this node. Errors are reported as {@link DiskException}s with a message for the operator.
  *
  * <p>An empty node keeps the file {@code joining} until its initial sync is complete, so that it resumes joining after
- * a restart. A bootstrap node keeps the file until it has contacted a peer, because it may be a node that lost its disk
- * and was restarted with its original command line.
+ * a restart. Only {@link #found} starts a cluster.
  *
  * <p>If the store is too damaged to open, the node runs on an empty <i>stand-in</i> with the same identity and members,
  * so that it can report the damage and find a member to rebuild from (ADR 0056).
@@ -62,8 +60,7 @@ public final class DataHome {
      * Opens the store, or creates one with a new identity. Blocks; durable on return.
      *
      * @param unusable the damage that has made an earlier start fail, so that the node needs a stand-in
-     * @throws DiskException if the directory belongs to another node, or is empty and neither bootstrap nor peers are
-     *     configured
+     * @throws DiskException if the directory belongs to another node, or is empty and no peers are configured
      */
     public RocksNodeStore open(Optional<String> unusable) {
         requireDataDirectory();
@@ -75,10 +72,6 @@ public final class DataHome {
             RocksNodeStore store = unusable.isPresent() ? openStandIn(unusable.get()) : openOrStandIn();
             try {
                 requireOwn(store.identity().replica(), "");
-                if (config.bootstrap() && startMode() == StartMode.JOINING && hasNeverJoined(store)) {
-                    files.markBootstrap();
-                }
-                foundClusterIfAlone(store);
                 // Only now is the directory known to be ours. Kubernetes widens its permissions for fsGroup.
                 Stream.of(config.data(), config.data().resolve("db"), files.quarantineRoot())
                         .filter(Files::isDirectory)
@@ -88,6 +81,41 @@ public final class DataHome {
                 throw e;
             }
             return store;
+        } catch (StoreRejectedException e) {
+            throw DiskException.rejected("data: " + e.getMessage());
+        } catch (IOException | UncheckedIOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    /**
+     * Makes this node the first member of a new cluster. Blocks; durable on return. After a crash, the node is still
+     * joining, and a second call finishes the work.
+     *
+     * @throws DiskException unless the directory is empty, or holds a store that has never joined a cluster
+     */
+    public void found() {
+        requireDataDirectory();
+        try {
+            if (!RocksNodeStore.exists(config.data())) {
+                requireEmpty();
+                create().close();
+            }
+            // The store of a node that was started too early is kept, because its empty peers know its replica.
+            ReplicaId self = DataDirectory.identity(config.data()).replica();
+            ClusterId cluster = ClusterId.foundedBy(self);
+            if (!files.isJoining()
+                    || DataDirectory.members(config.data()).cluster().conflictsWith(cluster)
+                    || Files.exists(files.quarantineRoot())) {
+                throw DiskException.rejected(
+                        "data: '" + config.data() + "' already belongs to a cluster: start the node without --init");
+            }
+            requireOwn(self, "");
+            try (RocksNodeStore store = reopen()) {
+                store.saveMembers(
+                        store.members().with(self, ClusterMember.UNKNOWN).with(cluster));
+                files.markJoined();
+            }
         } catch (StoreRejectedException e) {
             throw DiskException.rejected("data: " + e.getMessage());
         } catch (IOException | UncheckedIOException e) {
@@ -111,6 +139,7 @@ public final class DataHome {
                 new CellIdentity(identity.replica(), DataDirectory.members(config.data()))
                         .checkSetting(config.settings().node().cell());
             } else if (Rebootstrap.inProgress(files).isEmpty()) {
+                requirePeers();
                 requireCreatable();
             }
         } catch (StoreException e) {
@@ -137,21 +166,20 @@ public final class DataHome {
         }
     }
 
-    private void requireCreatable() throws IOException {
-        if (!config.bootstrap() && config.peers().isEmpty()) {
-            throw DiskException.rejected("data: '" + config.data()
-                    + "' is empty (expected: --bootstrap or one run with --init for the first node of a cluster,"
-                    + " --peer HOST:PORT to join one, or the"
-                    + " directory that this node had before)");
+    private void requirePeers() {
+        if (config.peers().isEmpty()) {
+            throw DiskException.rejected(
+                    "data: '" + config.data() + "' is empty (expected: the directory that this"
+                            + " node had before, --peer HOST:PORT to join a cluster, or one run with --init to found a new one)");
         }
+    }
+
+    private void requireCreatable() throws IOException {
         if (Files.exists(files.unfinishedBackup())) {
             throw DiskException.rejected("data: '" + files.unfinishedBackup() + "' exists without a store, and a node"
                     + " would delete it (expected: an empty directory): move it away, or use another directory");
         }
         Trees.requireWritable(config.data());
-        if (config.bootstrap() && Files.exists(config.data())) {
-            requireEmpty();
-        }
     }
 
     private DiskException unwritable(Exception e) {
@@ -173,6 +201,7 @@ public final class DataHome {
         try {
             rebootstrap.finish();
             if (!RocksNodeStore.exists(config.data())) {
+                requirePeers();
                 return create();
             }
             Optional<String> damage = remainingDamage();
@@ -260,25 +289,6 @@ public final class DataHome {
         files.write(DataFiles.DAMAGED, List.of(damage));
     }
 
-    /** Such a store is as good as an empty directory. Replacing it would leave its peers waiting for its replica. */
-    private boolean hasNeverJoined(RocksNodeStore store) {
-        return !onStandIn && store.members().cluster().isNone() && !Files.exists(files.quarantineRoot());
-    }
-
-    /** A bootstrap node that has never had any peers has nobody to wait for. */
-    private void foundClusterIfAlone(RocksNodeStore store) {
-        ReplicaId self = store.identity().replica();
-        boolean alone =
-                config.peers().isEmpty() && store.members().active().stream().allMatch(self::equals);
-        // A node that has begun to join a cluster must never start empty under that cluster's identity.
-        MemberTable founded = store.members().with(self, ClusterMember.UNKNOWN).with(ClusterId.foundedBy(self));
-        boolean isFree = !store.members().cluster().conflictsWith(ClusterId.foundedBy(self));
-        if (alone && isFree && startMode() == StartMode.BOOTSTRAP) {
-            store.saveMembers(founded);
-            files.markJoined();
-        }
-    }
-
     /** Opens the existing store. */
     public RocksNodeStore reopen() {
         return RocksNodeStore.open(config.data(), config.cluster(), config.placement(), options)
@@ -289,11 +299,7 @@ public final class DataHome {
         requireCreatable();
         PrivateFiles.createDirectories(config.data());
         // Mark before creating the store, so that after a crash in between the node does not assume it has all data.
-        if (!config.bootstrap()) {
-            files.markJoining();
-        } else {
-            files.markBootstrap();
-        }
+        files.markJoining();
         files.markStartedEmpty();
         ReplicaId self = Rebootstrap.newReplica(config.region(), config.name());
         return RocksNodeStore.create(
@@ -306,17 +312,18 @@ public final class DataHome {
         return faults;
     }
 
-    /** Does not bootstrap in a non-empty directory, which may hold part of a node that was moved here. */
+    /** Does not found a cluster in a non-empty directory, which may hold part of a node that was moved here. */
     private void requireEmpty() throws IOException {
         // An unfinished start has written 'joining' first. Without it, any other marker is that of a lost store.
         Set<String> leftovers = new HashSet<>(DataFiles.withCopies("joining", "db.new", "lost+found"));
         if (files.isJoining()) {
             leftovers.addAll(DataFiles.withCopies(DataFiles.PREVIOUS_INCARNATIONS));
         }
-        List<String> others = Trees.unknownEntries(config.data(), leftovers);
+        List<String> others =
+                Files.isDirectory(config.data()) ? Trees.unknownEntries(config.data(), leftovers) : List.of();
         if (!others.isEmpty()) {
             throw DiskException.rejected("data: '" + config.data() + "' is not empty and holds no store, but '"
-                    + others.get(0) + "' (expected: an empty directory for --bootstrap, or the one that this node had"
+                    + others.get(0) + "' (expected: an empty directory for --init, or the one that this node had"
                     + " before)");
         }
     }

@@ -44,7 +44,7 @@ public record DroppedWrites(
     /**
      * Returns whether the node has any register that belongs only to the cell with these users.
      *
-     * @param isReplacement whether the node was bootstrapped in place of the cell, so that its own writes do not count
+     * @param isReplacement whether the node was initialized in place of the cell, so that its own writes do not count
      */
     public boolean keepsAny(CellIdentity node, UserRange kept, boolean isReplacement) {
         return registers()

@@ -29,11 +29,11 @@ class DamagedMarkersTest {
     void damageToEitherCopyChangesNothing(FileDamage damage) throws IOException {
         DataFiles files = new DataFiles(dir);
         for (String name : List.of("joining", "joining.copy")) {
-            files.markBootstrap();
+            files.markJoining();
             damage.apply(dir.resolve(name), random);
 
             assertThat(files.isJoining()).isTrue();
-            assertThat(files.startMode()).isEqualTo(StartMode.BOOTSTRAP);
+            assertThat(files.startMode()).isEqualTo(StartMode.JOINING);
             files.markJoined();
             assertThat(dir).isEmptyDirectory();
         }
@@ -43,7 +43,7 @@ class DamagedMarkersTest {
     @EnumSource(names = "REMOVAL", mode = EnumSource.Mode.EXCLUDE)
     void damageToBothCopiesFallsBackToTheSafeSide(FileDamage damage) throws IOException {
         DataFiles files = new DataFiles(dir);
-        files.markBootstrap();
+        files.markJoining();
         files.markBackedUp(Instant.now());
         files.markUnrecovered("0a");
         files.write(Rebootstrap.FILE, List.of("eu/eu-1/0a"));

@@ -33,9 +33,9 @@ class SiblingIdempotencyRecordsTest {
 
     @BeforeEach
     void create(@TempDir Path dir) {
-        source = new DataHome(NodeConfig.of("test", "eu", "a", dir.resolve("a")).with("bootstrap", "true"))
+        source = new DataHome(NodeConfig.of("test", "eu", "a", dir.resolve("a")).with("peer", "127.0.0.1:1"))
                 .open(Optional.empty());
-        target = new DataHome(NodeConfig.of("test", "eu", "b", dir.resolve("b")).with("bootstrap", "true"))
+        target = new DataHome(NodeConfig.of("test", "eu", "b", dir.resolve("b")).with("peer", "127.0.0.1:1"))
                 .open(Optional.empty());
     }
 

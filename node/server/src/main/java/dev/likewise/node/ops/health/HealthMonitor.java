@@ -144,13 +144,10 @@ public final class HealthMonitor implements AutoCloseable {
                     "In the Kubernetes namespace of " + node + ", if the pod is not running, check why:",
                     "kubectl describe pod " + pod + "; kubectl logs --previous --tail 20 " + pod);
         }
-        // A cluster is bootstrapped only once, so the command omits --bootstrap.
         return new Step(
                 "On " + node + ", if it is not running, start its container or service. If you started it by hand:",
                 "cd " + quoted(Path.of("").toAbsolutePath()) + " && " + Formats.program() + " node "
-                        + config.with("bootstrap").flags().stream()
-                                .map(Formats::quoted)
-                                .collect(Collectors.joining(" ")));
+                        + config.flags().stream().map(Formats::quoted).collect(Collectors.joining(" ")));
     }
 
     private static Optional<String> ownUnit() {

@@ -84,7 +84,7 @@ class SplitTest {
 
     private Node start(String name) {
         NodeConfig config = config(name);
-        Node node = cluster.start(nodes.isEmpty() ? config.with("bootstrap", "true") : config);
+        Node node = cluster.bootstrap(config);
         await().until(() -> node.view().notReady().isEmpty());
         nodes.put(name, node);
         return node;

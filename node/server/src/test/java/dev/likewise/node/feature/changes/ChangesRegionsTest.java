@@ -243,10 +243,8 @@ class ChangesRegionsTest {
     @Test
     void likeIsOmittedIfItsUnlikeIsPurged() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(cluster.config("us")
-                    .with("bootstrap", "true")
-                    .with("tap-age-limit", "1s")
-                    .with("purge-interval", "50ms"));
+            Node us = cluster.bootstrap(
+                    cluster.config("us").with("tap-age-limit", "1s").with("purge-interval", "50ms"));
             tap(us, "p", "ann", true).get();
             tap(us, "p", "ann", false).get();
             List<RegisterKey> key = List.of(RegisterKey.like("p", "ann"));

@@ -42,8 +42,8 @@ class CommentRegistersTest {
     @BeforeAll
     static void start() {
         cluster = new TestCluster(dir);
-        us = cluster.start(cluster.config("us").with("bootstrap", "true").with("live-tick", "100ms"));
-        eu = cluster.start(cluster.config("eu").with("bootstrap", "true").with("live-tick", "100ms"));
+        us = cluster.bootstrap(cluster.config("us").with("live-tick", "100ms"));
+        eu = cluster.bootstrap(cluster.config("eu").with("live-tick", "100ms"));
         cluster.awaitConverged();
     }
 

@@ -50,8 +50,7 @@ public final class Site implements AutoCloseable {
     }
 
     public Node start(String region, String name, UnaryOperator<NodeConfig> more) {
-        NodeConfig config =
-                cluster.config(region, name).with("bootstrap", "true").with("config", tokens.toString());
+        NodeConfig config = cluster.config(region, name).with("config", tokens.toString());
         for (String rate : List.of("rate-user", "rate-address", "rate-comments")) {
             config = config.with(rate, "0");
         }

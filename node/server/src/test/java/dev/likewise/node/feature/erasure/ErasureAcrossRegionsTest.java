@@ -96,10 +96,8 @@ class ErasureAcrossRegionsTest {
     }
 
     private Node bootstrap(String region) {
-        Node node = cluster.start(cluster.config(region)
-                .with("bootstrap", "true")
-                .with("anti-entropy-interval", "1s")
-                .with("purge-interval", "100ms"));
+        Node node = cluster.bootstrap(
+                cluster.config(region).with("anti-entropy-interval", "1s").with("purge-interval", "100ms"));
         nodes.add(node);
         return node;
     }

@@ -34,8 +34,7 @@ class WarmingTest {
                     .toList());
             cluster.stop("us");
             // The cache is too small to be preloaded with all posts.
-            Node node =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("memory-budget", "32KiB"));
+            Node node = cluster.bootstrap(cluster.config("us").with("memory-budget", "32KiB"));
             double coldMisses = misses(node);
 
             assertThat(post(node, "/v1/posts:warm", "{\"posts\":[\"p0\",\"p1\",\"p0\"]}"))

@@ -59,8 +59,7 @@ class LiveRegionsTest {
 
     private static Node withLongTick(TestCluster cluster, String region) {
         // Uses the default, long heartbeat interval, so that a heartbeat cannot be what delivers a delta.
-        return cluster.start(cluster.config(region)
-                .with("bootstrap", "true")
+        return cluster.bootstrap(cluster.config(region)
                 .with("live-tick", "1min")
                 .with("live-heartbeat", "5min")
                 .with("heartbeat", "1s"));

@@ -44,8 +44,8 @@ class StoredSketchesTest {
     @BeforeAll
     static void start(@TempDir Path dir) {
         cluster = new TestCluster(dir);
-        us = cluster.start(cluster.config("us").with("bootstrap", "true").with("spread", "4"));
-        eu = cluster.start(cluster.config("eu").with("bootstrap", "true").with("spread", "4"));
+        us = cluster.bootstrap(cluster.config("us").with("spread", "4"));
+        eu = cluster.bootstrap(cluster.config("eu").with("spread", "4"));
     }
 
     @AfterAll

@@ -35,8 +35,7 @@ class ViewerInRegionsTest {
     Path dir;
 
     private static Node start(TestCluster cluster, String region, String interval) {
-        Node node =
-                cluster.start(cluster.config(region).with("bootstrap", "true").with("views-interval", interval));
+        Node node = cluster.bootstrap(cluster.config(region).with("views-interval", interval));
         eventually(() -> assertThat(node.view().isJoining()).isFalse());
         return node;
     }

@@ -42,7 +42,6 @@ class ViewersFeatureTest {
         Path tokens = Files.writeString(dir.resolve("tokens.properties"), "auth=jwt\njwt-secret-file=" + secret);
         cluster = new TestCluster(dir);
         NodeConfig config = cluster.config("us")
-                .with("bootstrap", "true")
                 .with("config", tokens.toString())
                 .with("rate-user", "0")
                 .with("rate-address", "0")

@@ -102,11 +102,10 @@ class VisitorPageTest {
                 cors-origins=%2$s
                 """.formatted(keys, blogOrigin()) + String.join("\n", settings));
         NodeConfig config = cluster.config("us")
-                .with("bootstrap", "true")
                 .with("chaos", "false")
                 .with("config", file.toString())
                 .with("http", "0.0.0.0:" + port);
-        node = cluster.start(config);
+        node = cluster.bootstrap(config);
         Matcher lines =
                 Pattern.compile("```html[^\\n]*\\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(GUIDE));
         assertThat(lines.find()).isTrue();

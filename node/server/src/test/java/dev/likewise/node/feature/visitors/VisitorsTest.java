@@ -87,7 +87,6 @@ class VisitorsTest {
 
     private static NodeConfig config(String region) {
         return cluster.config(region)
-                .with("bootstrap", "true")
                 .with("config", dir.resolve("accounts").toString())
                 .with("rate-user", "0")
                 .with("rate-address", "0");
@@ -435,10 +434,10 @@ class VisitorsTest {
     @Test
     void nodeWithoutPeersGeneratesAndPersistsItsKey(@TempDir Path home) throws Exception {
         try (TestCluster blog = new TestCluster(home)) {
-            NodeConfig config = blog.config("us").with("bootstrap", "true").with("auth", "visitor");
-            String token = visitor(blog.start(config));
+            NodeConfig config = blog.config("us").with("auth", "visitor");
+            String token = visitor(blog.bootstrap(config));
             blog.stop("us");
-            Node again = blog.start(config);
+            Node again = blog.bootstrap(config);
 
             tap(again, token, "p", true);
             assertThat(Files.getPosixFilePermissions(config.data().resolve("visitor.key")))
@@ -451,8 +450,8 @@ class VisitorsTest {
     @Test
     void restoredNodeAcceptsTheTokensOfItsGeneratedKey(@TempDir Path home) throws Exception {
         try (TestCluster blog = new TestCluster(home)) {
-            NodeConfig config = blog.config("us").with("bootstrap", "true").with("auth", "visitor");
-            Node node = blog.start(config);
+            NodeConfig config = blog.config("us").with("auth", "visitor");
+            Node node = blog.bootstrap(config);
             String token = visitor(node);
             tap(node, token, "p", true);
             Path backup = dir.resolve("monday");
@@ -461,7 +460,7 @@ class VisitorsTest {
             Trees.remove(config.data());
 
             new Restore(backup, config.data(), Optional.empty()).run();
-            Node restored = blog.start(config);
+            Node restored = blog.bootstrap(config);
 
             await().until(() -> restored.view().notReady().isEmpty());
             assertThat(get(restored, "/v1/me/likes", token).body().path("likes"))
@@ -476,13 +475,13 @@ class VisitorsTest {
     @Test
     void damagedKeyIsRepairedButAReplacedOneIsNot(@TempDir Path home) throws Exception {
         try (TestCluster blog = new TestCluster(home)) {
-            NodeConfig config = blog.config("us").with("bootstrap", "true").with("auth", "visitor");
+            NodeConfig config = blog.config("us").with("auth", "visitor");
             Path key = config.data().resolve("visitor.key");
-            String token = visitor(blog.start(config));
+            String token = visitor(blog.bootstrap(config));
             for (FileDamage damage : FileDamage.values()) {
                 blog.stop("us");
                 damage.apply(key, new Random(1));
-                assertThat(get(blog.start(config), "/v1/me/likes", token).status())
+                assertThat(get(blog.bootstrap(config), "/v1/me/likes", token).status())
                         .as("%s", damage)
                         .isEqualTo(200);
             }
@@ -491,7 +490,8 @@ class VisitorsTest {
             await().until(() -> get(blog.get("us"), "/v1/me/likes", token).status() == 401);
             blog.stop("us");
             Files.delete(key);
-            assertThat(get(blog.start(config), "/v1/me/likes", token).status()).isEqualTo(401);
+            assertThat(get(blog.bootstrap(config), "/v1/me/likes", token).status())
+                    .isEqualTo(401);
         }
     }
 }

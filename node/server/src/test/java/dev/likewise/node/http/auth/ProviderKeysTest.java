@@ -96,11 +96,14 @@ class ProviderKeysTest {
         cluster = new TestCluster(dir);
         config = cluster.config("us")
                 .with(Map.of(
-                        "bootstrap", "true",
-                        "jwt-issuer", base + "/realm",
-                        "jwt-audience", "likes",
-                        "jwt-ca-file", files.certificates().path().toString(),
-                        "rate-address", "0"));
+                        "jwt-issuer",
+                        base + "/realm",
+                        "jwt-audience",
+                        "likes",
+                        "jwt-ca-file",
+                        files.certificates().path().toString(),
+                        "rate-address",
+                        "0"));
     }
 
     @AfterEach
@@ -114,7 +117,7 @@ class ProviderKeysTest {
         if (node != null) {
             cluster.stop("us");
         }
-        node = cluster.start(settings);
+        node = cluster.bootstrap(settings);
     }
 
     private static HttpHandler responding(int status, String body) {

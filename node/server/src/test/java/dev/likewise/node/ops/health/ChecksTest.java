@@ -274,17 +274,14 @@ class ChecksTest {
 
     @Test
     void startCommandMatchesHowTheNodeWasStarted() {
-        NodeConfig bootstrapNode = CONFIG.with("bootstrap", "true").with("peer", "a:1", "b:2");
+        NodeConfig node = CONFIG.with("peer", "a:1", "b:2");
         Map<String, String> pod = Map.of("KUBERNETES_SERVICE_HOST", "10.0.0.1", "HOSTNAME", "likewise-1");
 
-        assertThat(HealthMonitor.startStep(bootstrapNode, Map.of(), Optional.empty())
-                        .command())
-                .contains("&& likewise node --cluster=test ", " '--data=/srv/my likes'", " --peer=a:1 --peer=b:2")
-                .doesNotContain("bootstrap");
-        assertThat(HealthMonitor.startStep(bootstrapNode, pod, Optional.empty()).command())
+        assertThat(HealthMonitor.startStep(node, Map.of(), Optional.empty()).command())
+                .contains("&& likewise node --cluster=test ", " '--data=/srv/my likes'", " --peer=a:1 --peer=b:2");
+        assertThat(HealthMonitor.startStep(node, pod, Optional.empty()).command())
                 .startsWith("kubectl describe pod likewise-1;");
-        assertThat(HealthMonitor.startStep(
-                                bootstrapNode, Map.of(), HealthMonitor.unit("0::/system.slice/likewise.service\n"))
+        assertThat(HealthMonitor.startStep(node, Map.of(), HealthMonitor.unit("0::/system.slice/likewise.service\n"))
                         .command())
                 .startsWith("sudo systemctl start likewise.service;");
     }

@@ -43,11 +43,9 @@ class ClusterHealthTest {
     @Test
     void nodeReportsTheIssuesOfItsPeers() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("link-timeout", "5s"));
+            Node us = cluster.bootstrap(cluster.config("us").with("link-timeout", "5s"));
             Node eu = cluster.start(cluster.config("eu"));
-            Node ap =
-                    cluster.start(cluster.config("ap").with("bootstrap", "true").with("link-timeout", "5s"));
+            Node ap = cluster.bootstrap(cluster.config("ap").with("link-timeout", "5s"));
             assertThat(awaitAlerts(us).headline()).isEqualTo("Healthy");
 
             TestCluster.failBackup(eu, "monday is not a directory");
@@ -86,15 +84,14 @@ class ClusterHealthTest {
             Health down = awaitAlerts(us, "LikewiseRegionDown");
             assertThat(down.level()).isEqualTo(Level.CRITICAL);
             assertThat(commands(down)).hasSize(2).startsWith(check);
-            assertThat(commands(down).get(1)).contains("likewise node").doesNotContain("--bootstrap");
+            assertThat(commands(down).get(1)).contains("likewise node");
         }
     }
 
     @Test
     void diskWithLessThanTheRequiredFreeSpaceIsAnIssue() {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("disk-free-percent-min", "100"));
+            Node us = cluster.bootstrap(cluster.config("us").with("disk-free-percent-min", "100"));
 
             await().untilAsserted(() -> assertThat(us.view().health().issues())
                     .extracting(HealthIssue::alert)
@@ -110,10 +107,9 @@ class ClusterHealthTest {
         Path token = TestAuthority.write(dir.resolve("token"), TOKEN);
         browser.expectError("401|ERR_CONNECTION|ERR_EMPTY_RESPONSE|503");
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(cluster.config("us")
-                    .with("bootstrap", "true")
-                    .with("admin-credentials-file", TestCredentials.of(token, "operator")));
-            Node eu = cluster.start(cluster.config("eu").with("bootstrap", "true"));
+            Node us = cluster.bootstrap(
+                    cluster.config("us").with("admin-credentials-file", TestCredentials.of(token, "operator")));
+            Node eu = cluster.bootstrap(cluster.config("eu"));
             browser.open(URI.create(admin(us) + "/"));
             browser.find("#token").sendKeys("another-token", Keys.ENTER);
             browser.awaitText(
@@ -142,8 +138,7 @@ class ClusterHealthTest {
     void moderationPageNamesTheSettingIfCommentsAreDisabled() {
         browser.expectError("403");
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us =
-                    cluster.start(cluster.config("us").with("bootstrap", "true").with("features", "likes"));
+            Node us = cluster.bootstrap(cluster.config("us").with("features", "likes"));
 
             browser.open(URI.create(admin(us) + "/moderation"));
 
@@ -159,8 +154,7 @@ class ClusterHealthTest {
         Path secret = TestAuthority.write(dir.resolve("secret"), TestTokens.SECRET);
         browser.expectError("401");
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(cluster.config("us")
-                    .with("bootstrap", "true")
+            Node us = cluster.bootstrap(cluster.config("us")
                     .with(Map.of("auth", "jwt", "jwt-secret-file", secret.toString()))
                     .with("admin-credentials-file", TestCredentials.of(token, "operator")));
             cluster.start(cluster.config("eu"));

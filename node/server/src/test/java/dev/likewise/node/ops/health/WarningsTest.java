@@ -30,8 +30,7 @@ class WarningsTest {
         TestAuthority.Issued own = authority.issueEnding("spiffe://test/us");
         try (CapturedLog log = new CapturedLog();
                 TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(
-                    ExposedMetrics.withGossipTls(cluster.config("us").with("bootstrap", "true"), authority, own, dir));
+            Node us = cluster.bootstrap(ExposedMetrics.withGossipTls(cluster.config("us"), authority, own, dir));
 
             Scrape scrape = Scrape.of(us.adminAddress());
             assertThat(scrape.sum("likewise_certificate_remaining_seconds", "setting", "gossip-tls-cert-file"))
@@ -57,9 +56,8 @@ class WarningsTest {
     void unusableKeyFileIsReportedUntilItIsFixed() {
         String secret = write("secret", "a secret of thirty-two bytes or more");
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.start(cluster.config("us")
-                    .with("bootstrap", "true")
-                    .with("config", write("us.properties", "auth=jwt\njwt-secret-file=" + secret)));
+            Node us = cluster.bootstrap(
+                    cluster.config("us").with("config", write("us.properties", "auth=jwt\njwt-secret-file=" + secret)));
             assertThat(us.view().warnings()).isEmpty();
             assertThat(Scrape.of(us.adminAddress()).sum("likewise_unusable_files"))
                     .isZero();

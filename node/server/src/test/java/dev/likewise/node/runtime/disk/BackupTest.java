@@ -63,7 +63,7 @@ class BackupTest {
 
     /** This node will stop during a partition, when it should not wait for acknowledgments that cannot arrive. */
     private static Node bootstrapWithShortShutdown(TestCluster cluster, String region) {
-        return cluster.start(cluster.config(region).with("bootstrap", "true").with("drain-timeout", "200ms"));
+        return cluster.bootstrap(cluster.config(region).with("drain-timeout", "200ms"));
     }
 
     private static void partition(TestCluster cluster, String region, String... peers) {

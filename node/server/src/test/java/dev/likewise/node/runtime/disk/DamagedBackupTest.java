@@ -37,7 +37,7 @@ class DamagedBackupTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new TestCluster(dir);
-        us = cluster.start(cluster.config("us").with("bootstrap", "true").with("auth", "visitor"));
+        us = cluster.bootstrap(cluster.config("us").with("auth", "visitor"));
         TestCluster.likes(us, 0, 200);
         backup = backUp("monday");
     }

@@ -118,7 +118,7 @@ class RandomDamageTest {
             if (withPeer) {
                 model.write(cluster.bootstrap("eu"), 10, random);
             }
-            Node us = cluster.start(config(cluster, "us", withPeer).with("bootstrap", "true"));
+            Node us = cluster.bootstrap(config(cluster, "us", withPeer));
             for (int table = 0; table < 2; table++) {
                 model.write(us, 30, random);
                 assertThat(model.tap(us, random)).isTrue();
@@ -128,7 +128,7 @@ class RandomDamageTest {
             // A restart leaves only live records in the log.
             cluster.stop("us");
             Tampering.stageChunk(dir.resolve("us"));
-            us = cluster.start(config(cluster, "us", withPeer).with("bootstrap", "true"));
+            us = cluster.bootstrap(config(cluster, "us", withPeer));
             model.write(us, 8, random);
             if (withPeer) {
                 cluster.awaitConverged();

@@ -239,8 +239,7 @@ class RebootstrapTest {
     void failedRebootstrapServesReadsAndRetries() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
-            Node eu =
-                    cluster.start(cluster.config("eu").with("bootstrap", "true").with("store-retry", "50ms"));
+            Node eu = cluster.bootstrap(cluster.config("eu").with("store-retry", "50ms"));
             likes(eu, 0, 100);
             cluster.awaitConverged();
             ReplicaId old = eu.view().self();

@@ -3,13 +3,14 @@ package dev.likewise.node;
 import static dev.likewise.node.TestCluster.count;
 import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.common.Trees;
 import dev.likewise.crdt.ClusterId;
-import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -21,15 +22,14 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests nodes that are started with {@code --bootstrap}, both for the first time and after the loss of a disk. */
+/** One node founds a cluster. All others join it, also after the loss of a disk. */
 @Slow
-class BootstrapNodesTest {
+class InitAndJoinTest {
     private static final int LIKES = 200;
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -41,8 +41,8 @@ class BootstrapNodesTest {
     void nodeWithLostDiskNeverServesAnEmptyCount() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
-            NodeConfig same = cluster.config("eu").with("bootstrap", "true").with("link-timeout", "5s");
-            cluster.start(same);
+            NodeConfig same = cluster.config("eu").with("link-timeout", "5s");
+            cluster.bootstrap(same);
             TestCluster.await(IntStream.range(0, LIKES)
                     .mapToObj(i -> tap(us, "p", "u" + i, true))
                     .toList());
@@ -58,7 +58,7 @@ class BootstrapNodesTest {
                 assertThat(partitioned.headers().firstValue("Cache-Control").orElse("no-store"))
                         .contains("no-store");
                 assertThat(eu.writes().rejection())
-                        .hasValueSatisfying(why -> assertThat(why).contains("has not reached a peer with data"));
+                        .hasValueSatisfying(why -> assertThat(why).contains("initial sync is in progress"));
                 us.faults().orElseThrow().healLink("eu/eu-1");
 
                 HttpResponse<String> first = await().until(() -> read(eu), response -> response.statusCode() == 200);
@@ -68,48 +68,12 @@ class BootstrapNodesTest {
         }
     }
 
-    /** The first node of a cluster often has no peers in its command, because the others dial it. */
-    @Test
-    void peerlessNodeThatPurgedAloneAfterLosingItsDiskRejoinsItsCluster() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir)) {
-            NodeConfig same = cluster.config("us")
-                    .with("bootstrap", "true")
-                    .with("gossip", freeAddresses(1).get(0))
-                    .with("link-timeout", "2s")
-                    .with("tap-age-limit", "0ms")
-                    .with("purge-interval", "20ms");
-            Node first = cluster.start(same);
-            Node eu = cluster.bootstrap("eu");
-            ReplicaId healthy = eu.view().self();
-            TestCluster.await(IntStream.range(0, LIKES)
-                    .mapToObj(i -> tap(i % 2 == 0 ? first : eu, "p", "u" + i, true))
-                    .toList());
-            cluster.awaitConverged();
-            cluster.stop("us");
-            Trees.remove(dir.resolve("us"));
-            eu.faults().orElseThrow().putLinkFault("us/us-1", LinkFault.PARTITION);
-            Node us = cluster.start(same);
-            TestCluster.await(List.of(tap(us, "p", "alone", true), tap(us, "p", "purged", false)));
-            await().until(() -> us.view().shards().stream()
-                    .anyMatch(shard -> shard.tombstones().purged() > 0));
-
-            eu.faults().orElseThrow().healLink("us/us-1");
-
-            await().ignoreExceptions().until(() -> count(us, "p") == LIKES + 1 && count(eu, "p") == LIKES + 1);
-            await().until(() -> eu.view()
-                    .members()
-                    .active()
-                    .equals(Set.of(healthy, us.view().self())));
-            assertThat(eu.view().self()).isEqualTo(healthy);
-        }
-    }
-
     /** The cluster does not know the node's name, but has its address as a peer. */
     @Test
     void newPeerlessNodeJoinsAClusterThatDialsItOnlyOnRequest() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             String address = freeAddresses(1).get(0);
-            NodeConfig peerless = cluster.config("us").with("bootstrap", "true").with("gossip", address);
+            NodeConfig peerless = cluster.config("us").with("gossip", address);
             Node eu = cluster.bootstrap("eu");
             TestCluster.await(IntStream.range(0, LIKES)
                     .mapToObj(i -> tap(eu, "p", "u" + i, true))
@@ -117,7 +81,7 @@ class BootstrapNodesTest {
             cluster.stop("eu");
             Node dialing = cluster.start(cluster.config("eu").with("peer", address));
 
-            try (Node us = Node.start(peerless)) {
+            try (Node us = Node.start(TestCluster.foundIfFirst(peerless))) {
                 ClusterId existing = dialing.view().members().cluster();
                 await().untilAsserted(() -> assertThat(us.view().health().toString())
                         .contains("LikewiseClusterConflict", "cluster join " + existing));
@@ -141,43 +105,52 @@ class BootstrapNodesTest {
     }
 
     @Test
-    void threeNodesStartedTogetherBootstrapACluster() throws Exception {
+    void founderServesAtOnceAndItsPeersJoinIt() throws Exception {
         List<String> regions = List.of("us", "eu", "ap");
         List<String> gossip = freeAddresses(regions.size());
         try (TestCluster cluster = new TestCluster(dir)) {
             List<Node> nodes = new ArrayList<>();
-            try {
-                for (int i = 0; i < regions.size(); i++) {
-                    // As in compose.yaml, one list has all nodes, including the node itself.
-                    nodes.add(Node.start(cluster.config(regions.get(i))
-                            .with("bootstrap", "true")
-                            .with("gossip", gossip.get(i))
-                            .with("peer", gossip.toArray(new String[0]))));
+            for (int i = 0; i < regions.size(); i++) {
+                // As in compose.yaml, one list has all nodes, including the node itself.
+                NodeConfig config = cluster.config(regions.get(i))
+                        .with("gossip", gossip.get(i))
+                        .with("peer", gossip.toArray(new String[0]));
+                if (i == 0) {
+                    Node.initialize(config);
                 }
-                await().until(() ->
-                        nodes.stream().allMatch(node -> node.view().notReady().isEmpty()));
-                TestCluster.await(nodes.stream()
-                        .map(node -> tap(node, "p", node.view().self().region(), true))
-                        .toList());
-                await().until(() -> nodes.stream().allMatch(node -> count(node, "p") == nodes.size()));
-            } finally {
-                nodes.forEach(Node::close);
+                nodes.add(cluster.bootstrap(config));
+                tap(nodes.get(i), "p", regions.get(i), true).get();
             }
+
+            await().until(() -> nodes.stream().allMatch(node -> count(node, "p") == nodes.size()));
+            ClusterId founded = ClusterId.foundedBy(nodes.get(0).view().self());
+            assertThat(nodes).allMatch(node -> node.view().members().cluster().equals(founded));
         }
     }
 
     @Test
-    void bootstrapNodeThatHasMetNoPeerRemainsOneAfterRestart() {
+    void initFinishesAfterACrashBeforeItsLastStep() {
         try (TestCluster cluster = new TestCluster(dir)) {
-            NodeConfig lonely = cluster.config("us").with("bootstrap", "true").with("peer", "127.0.0.1:1");
-            Node.start(lonely).close();
-            try (Node again = Node.start(lonely)) {
-                assertThat(again.view().isJoining()).isTrue();
-            }
+            NodeConfig config = cluster.config("us");
+            Node.initialize(config);
+            new DataFiles(config.data()).write("joining", List.of());
 
-            try (Node alone = Node.start(lonely.with("peer"))) {
-                assertThat(alone.view().notReady()).isEmpty();
-            }
+            Node.initialize(config);
+
+            assertThat(cluster.start(config).view().notReady()).isEmpty();
+        }
+    }
+
+    @Test
+    void initRejectsANodeThatHasBegunToJoin() {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            cluster.bootstrap("us");
+            NodeConfig config = cluster.config("eu");
+            cluster.bootstrap(config);
+            cluster.stop("eu");
+            new DataFiles(config.data()).write("joining", List.of());
+
+            assertThatThrownBy(() -> Node.initialize(config)).hasMessageContaining("already belongs to a cluster");
         }
     }
 

@@ -15,19 +15,18 @@ x-container: &container
 # Only gateways reach the nodes.
 x-node: &node
   <<: *container
-  command:
-    - node
-    - --features=all
-    - --auth=jwt
-    - --jwt-secret-file=/run/secrets/jwt
-    - --admin-credentials-file=/run/secrets/admin
-    - --gossip-tls-cert-file=/run/secrets/certificate
-    - --gossip-tls-key-file=/run/secrets/key
-    - --gossip-tls-ca-file=/run/secrets/authority
+  command: [node]
 
+# The settings are in the environment, so that `docker compose run a-us node --init` has them too.
 x-environment: &environment
   LIKEWISE_CLUSTER: prod
-  LIKEWISE_BOOTSTRAP: "true"
+  LIKEWISE_FEATURES: all
+  LIKEWISE_AUTH: jwt
+  LIKEWISE_JWT_SECRET_FILE: /run/secrets/jwt
+  LIKEWISE_ADMIN_CREDENTIALS_FILE: /run/secrets/admin
+  LIKEWISE_GOSSIP_TLS_CERT_FILE: /run/secrets/certificate
+  LIKEWISE_GOSSIP_TLS_KEY_FILE: /run/secrets/key
+  LIKEWISE_GOSSIP_TLS_CA_FILE: /run/secrets/authority
   LIKEWISE_LOG_FORMAT: json
 
 # A gateway has no volume. It prefers the nodes of its own region, and falls back to the others when those fail.

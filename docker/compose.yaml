@@ -4,21 +4,7 @@ version: "3.8"
 
 x-node: &node
   image: ${LIKEWISE_IMAGE:-likewise}
-  command:
-    - node
-    - --features=all
-    - --auth=jwt
-    - --jwt-secret-file=/run/secrets/jwt
-    - --admin-credentials-file=/run/secrets/admin
-    - --gossip-tls-cert-file=/run/secrets/certificate
-    - --gossip-tls-key-file=/run/secrets/key
-    - --gossip-tls-ca-file=/run/secrets/authority
-    - --peer=us-1:9080
-    - --peer=us-2:9080
-    - --peer=eu-1:9080
-    - --peer=eu-2:9080
-    - --peer=ap-1:9080
-    - --peer=ap-2:9080
+  command: [node]
   read_only: true
   # For Java's temporary files.
   tmpfs: ["/tmp:size=64m"]
@@ -28,8 +14,17 @@ x-node: &node
   stop_grace_period: 30s
   restart: unless-stopped
 
+# The settings are in the environment, so that `docker compose run us-1 node --init` has them too.
 x-environment: &environment
   LIKEWISE_CLUSTER: prod
+  LIKEWISE_PEER: us-1:9080,us-2:9080,eu-1:9080,eu-2:9080,ap-1:9080,ap-2:9080
+  LIKEWISE_FEATURES: all
+  LIKEWISE_AUTH: jwt
+  LIKEWISE_JWT_SECRET_FILE: /run/secrets/jwt
+  LIKEWISE_ADMIN_CREDENTIALS_FILE: /run/secrets/admin
+  LIKEWISE_GOSSIP_TLS_CERT_FILE: /run/secrets/certificate
+  LIKEWISE_GOSSIP_TLS_KEY_FILE: /run/secrets/key
+  LIKEWISE_GOSSIP_TLS_CA_FILE: /run/secrets/authority
   LIKEWISE_LOG_FORMAT: json
 
 x-balancer: &balancer
@@ -40,7 +35,7 @@ x-balancer: &balancer
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
 
-# The first node of each region is a bootstrap node, and the second node joins. A node that has lost its volume joins too.
+# A node with an empty volume joins its peers. Nothing here founds a cluster, so a lost volume cannot start a second one.
 # Both nodes of a region use the region's certificate, and advertise the address of the region's balancer.
 services:
   us:
@@ -54,7 +49,6 @@ services:
     <<: *node
     environment:
       <<: *environment
-      LIKEWISE_BOOTSTRAP: "true"
       LIKEWISE_REGION: us
       LIKEWISE_NAME: us-1
       LIKEWISE_ADVERTISE_GOSSIP: us-1:9080
@@ -90,7 +84,6 @@ services:
     <<: *node
     environment:
       <<: *environment
-      LIKEWISE_BOOTSTRAP: "true"
       LIKEWISE_REGION: eu
       LIKEWISE_NAME: eu-1
       LIKEWISE_ADVERTISE_GOSSIP: eu-1:9080
@@ -126,7 +119,6 @@ services:
     <<: *node
     environment:
       <<: *environment
-      LIKEWISE_BOOTSTRAP: "true"
       LIKEWISE_REGION: ap
       LIKEWISE_NAME: ap-1
       LIKEWISE_ADVERTISE_GOSSIP: ap-1:9080

@@ -1,4 +1,5 @@
 # One release is one region. With cells, it is one region of one cell, or the gateways of one region.
+# No value founds a cluster: that is one manual step, which Helm prints after the installation.
 # docs/how-to/operate/kubernetes.md has the steps, and docs/reference/helm.md the details.
 
 # Neither can change once the volumes exist. The certificate in secrets.link names spiffe://CLUSTER/REGION.
@@ -11,7 +12,7 @@ cell: ""
 gateway:
   # With cells here, this release has gateways and no nodes. Name the admin ports of each cell's nodes, as
   # cells/gateway.yaml does. An address without a scheme uses https if this release has admin TLS.
-  # Gateways ignore replicas, bootstrap, peers, gossip, data, backup, restore and everything about links.
+  # Gateways ignore replicas, peers, gossip, data, backup, restore and everything about links.
   cells: {}
   # Kubernetes keeps the number of gateways between the two limits, for which it needs its metrics server.
   # Without autoscaling, there are minReplicas.
@@ -24,10 +25,6 @@ gateway:
 # With three nodes, each tap still reaches two disks while one pod is replaced. Retire the replica of a pod that you
 # remove permanently.
 replicas: 3
-
-# True for the first start of a new cluster. Set it to false afterward. Otherwise a region that loses all its volumes,
-# and reaches no other region, would start a new cluster.
-bootstrap: false
 
 # The gossip address of a node in every other region, like likewise-0.us.internal.example:9080. The chart adds this one's.
 peers: []

@@ -70,9 +70,7 @@ The metadata and spec of every pod in this chart. Arguments:
 {{- end -}}
 metadata:
   labels: {{- include "likewise.labels" (dict "root" .root "component" .component "labels" $values.podLabels) | nindent 4 }}
-  {{- with $values.podAnnotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  annotations: {{- merge (deepCopy ($values.podAnnotations | default dict)) (dict "kubectl.kubernetes.io/default-container" .container.name) | toYaml | nindent 4 }}
 spec: {{- include "likewise.withoutEmpty" $spec | nindent 2 }}
 {{- end }}
 

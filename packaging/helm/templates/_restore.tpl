@@ -11,9 +11,6 @@
 {{- if not $pod }}
   {{- fail "restore.from names no pod of this release: give the whole path of one backup, which ends in TIME-POD, and use the fullnameOverride and replicas of the release that made it" }}
 {{- end }}
-{{- if .Values.bootstrap }}
-  {{- fail "restore.from and bootstrap are both set (expected: bootstrap=false, because the backup starts the cluster)" }}
-{{- end }}
 {{- $args := list $from "--data=/data" "--yes" (empty .Values.restore.join | ternary "--only-member" (print "--join=" .Values.restore.join)) }}
 {{- if hasPrefix "s3://" $from }}
   {{- $args = concat $args (include "likewise.s3Options" . | fromJsonArray) }}

@@ -1,16 +1,13 @@
 {{/* The settings of a node, as a list of arguments. */}}
 {{- define "likewise.nodeSettings" -}}
 {{- $peers := .Values.peers }}
-{{- if gt (int .Values.replicas) 1 }}
-  {{- /* At most three siblings, so that a fourth pod does not restart the others. */}}
-  {{- range until (int (min .Values.replicas 3)) }}
-    {{- $peers = append $peers (printf "%s-%d.%s:9080" (include "likewise.fullname" $) . (include "likewise.podDomain" $)) }}
-  {{- end }}
+{{- /* At most three pods, so that a fourth does not restart the others. With itself as a peer, a single empty node waits. */}}
+{{- range until (int (min .Values.replicas 3)) }}
+  {{- $peers = append $peers (printf "%s-%d.%s:9080" (include "likewise.fullname" $) . (include "likewise.podDomain" $)) }}
 {{- end }}
 {{- $own := dict
   "cluster" .Values.cluster
   "name" "$(POD)"
-  "bootstrap" .Values.bootstrap
   "peer" $peers
   "data" "/data"
   "gossip" "0.0.0.0:9080"

@@ -9,9 +9,7 @@
   {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector }}
   {{- $_ := set $spec "affinity" (dict "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term))) }}
 {{- end }}
-{{- if .Values.restore.from }}
-  {{- $_ := set $spec "initContainers" (list (include "likewise.restore" . | fromYaml)) }}
-{{- end }}
+{{- $_ := set $spec "initContainers" (list (include (empty .Values.restore.from | ternary "likewise.init" "likewise.restore") . | fromYaml)) }}
 {{- $container := dict "volumeMounts" (list (dict "name" "data" "mountPath" "/data")) }}
 apiVersion: apps/v1
 kind: StatefulSet

@@ -144,7 +144,8 @@ class DeploymentTest {
             assertThat(environment.path("LIKEWISE_NAME").asText()).isEqualTo(node);
             assertThat(environment.path("LIKEWISE_ADVERTISE_GOSSIP").asText()).isEqualTo(node + ":9080");
             assertThat(texts(service.path("networks"))).containsExactly(region, "wan");
-            assertThat(texts(compose.at("/x-node/command"))).contains("--peer=" + node + ":9080");
+            assertThat(compose.at("/x-environment/LIKEWISE_PEER").asText().split(","))
+                    .contains(node + ":9080");
             assertThat(service.findValuesAsText("source")).containsExactly(region + "-certificate", region + "-key");
             assertThat(balancer.at("/environment/REGION").asText()).isEqualTo(region);
             assertThat(environment.required("LIKEWISE_TRUSTED_PROXIES"))

@@ -108,7 +108,8 @@ public final class Node implements AutoCloseable {
         try {
             new DataHome(config).found();
         } catch (DiskException e) {
-            throw new StartException(e.getMessage(), e);
+            // With a cause, the failure counts as temporary.
+            throw new StartException(e.getMessage(), e.isDiskFailure() ? e : null);
         }
     }
 

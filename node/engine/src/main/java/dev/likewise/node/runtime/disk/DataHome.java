@@ -101,17 +101,17 @@ public final class DataHome {
                 requireEmpty();
                 create().close();
             }
-            // The store of a node that was started too early is kept, because its empty peers know its replica.
-            ReplicaId self = DataDirectory.identity(config.data()).replica();
-            ClusterId cluster = ClusterId.foundedBy(self);
-            if (!files.isJoining()
-                    || DataDirectory.members(config.data()).cluster().conflictsWith(cluster)
-                    || Files.exists(files.quarantineRoot())) {
-                throw DiskException.rejected(
-                        "data: '" + config.data() + "' already belongs to a cluster: start the node without --init");
+            if (!files.isJoining() || Files.exists(files.quarantineRoot())) {
+                throw alreadyMember();
             }
-            requireOwn(self, "");
+            // The store of a node that was started too early is kept, because its empty peers know its replica.
             try (RocksNodeStore store = reopen()) {
+                ReplicaId self = store.identity().replica();
+                requireOwn(self, "");
+                ClusterId cluster = ClusterId.foundedBy(self);
+                if (store.members().cluster().conflictsWith(cluster)) {
+                    throw alreadyMember();
+                }
                 store.saveMembers(
                         store.members().with(self, ClusterMember.UNKNOWN).with(cluster));
                 files.markJoined();
@@ -121,6 +121,11 @@ public final class DataHome {
         } catch (IOException | UncheckedIOException e) {
             throw unwritable(e);
         }
+    }
+
+    private DiskException alreadyMember() {
+        return DiskException.rejected(
+                "data: '" + config.data() + "' already belongs to a cluster: start the node without --init");
     }
 
     /**
@@ -169,8 +174,8 @@ public final class DataHome {
     private void requirePeers() {
         if (config.peers().isEmpty()) {
             throw DiskException.rejected(
-                    "data: '" + config.data() + "' is empty (expected: the directory that this"
-                            + " node had before, --peer HOST:PORT to join a cluster, or one run with --init to found a new one)");
+                    "data: '" + config.data() + "' is empty (expected: the directory that this node"
+                            + " had before, --peer HOST:PORT to join a cluster, or one run with --init to found a new one)");
         }
     }
 

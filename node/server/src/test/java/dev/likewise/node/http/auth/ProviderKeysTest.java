@@ -182,7 +182,8 @@ class ProviderKeysTest {
 
     @Test
     void issuerAndAudienceFindTheKeys() {
-        assertThat(Preflight.check(config)).noneMatch(warning -> warning.startsWith("jwt-"));
+        assertThat(Preflight.check(config.with("peer", "127.0.0.1:1")))
+                .noneMatch(warning -> warning.startsWith("jwt-"));
         assertThat(dir.resolve("us")).doesNotExist();
         requested.clear();
         start(config);
@@ -498,6 +499,7 @@ class ProviderKeysTest {
 
     @Test
     void checkExplainsWhyDiscoveryFails() {
+        config = config.with("peer", "127.0.0.1:1");
         assertThat(Preflight.check(config.with("jwt-ca-file")))
                 .anyMatch(warning -> warning.contains("set jwt-ca-file"));
         assertThat(Preflight.check(config.with("jwt-issuer", base + "/realm/")))

@@ -28,7 +28,7 @@ ENV LIKEWISE_JAVA_OPTS="-XX:MaxRAMPercentage=40" \
     LIKEWISE_GOSSIP=0.0.0.0:9080
 EXPOSE 8080 7080 9080
 
-# Checks only that the process is alive. /readyz checks reads, and /readyz?for=writes checks writes.
+# Checks only that the process is alive. Load balancers check /readyz.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s CMD ["/opt/likewise/healthy"]
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/opt/likewise/start"]

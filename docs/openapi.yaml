@@ -2644,17 +2644,16 @@ paths:
       summary: Check readiness
       description: >-
         For load balancers and Kubernetes probes; needs no token. The response is 503 while the node is starting,
-        stopping or joining, or has no open store. Once the node has joined, the state of its links does not matter. A
-        node with a full or failed disk or a wrong clock still serves counts, so it fails the check only with
-        `for=writes`.
+        stopping or joining, or has no open store. It is also 503 while the node rejects writes and another node of its
+        region accepts them. Without such a sibling, a node with a full, failed or damaged disk or a wrong clock stays
+        ready, because it still serves counts.
       parameters:
         - name: for
           in: query
-          description: The kind of request to check.
+          description: Checks only whether this node serves one kind of request, whatever its siblings do.
           schema:
             type: string
             enum: [reads, writes]
-            default: reads
       responses:
         "200":
           $ref: "#/components/responses/Readiness"

@@ -118,8 +118,7 @@ spec: {{- include "likewise.withoutEmpty" $spec | nindent 2 }}
 {{- end }}
 
 {{- $container := merge (dict "name" $component "args" (prepend .args $component) "env" $env "ports" $ports) (.container | default dict) }}
-{{- /* Readiness checks reads only. A pod with a full disk still serves counts, and forwards taps to a sibling. With
-?for=writes, a region whose disks are all full would serve nothing. `helm test` checks writes. */}}
+{{- /* With ?for=writes, a region whose disks are all full would serve nothing. `helm test` checks writes. */}}
 {{- range $probe, $path := dict "startupProbe" "/healthz" "livenessProbe" "/healthz" "readinessProbe" "/readyz" }}
   {{- with get $root.Values $probe }}
     {{- $request := dict "path" $path "port" "admin" "scheme" (include "likewise.adminScheme" $root | upper) }}

@@ -92,6 +92,7 @@ class CellRecoveryTest {
                 dir.resolve("a").resolve(backup).toString(),
                 "--data",
                 config.data().toString(),
+                "--only-member",
                 "--yes");
     }
 
@@ -588,14 +589,14 @@ class CellRecoveryTest {
                 dir.resolve("unsplit/b/later").toString(),
                 "--data",
                 config.data().toString(),
+                "--join",
+                clusterOf(recovered),
                 "--yes");
         Node restored = replacements.start(config);
-        TestCluster.join(restored, recovered);
 
-        await().ignoreExceptions()
-                .until(() -> restored.view().notReady().isEmpty()
-                        && TestCluster.total(recovered) == 2
-                        && TestCluster.total(restored) == 2);
+        await().until(() -> restored.view().notReady().isEmpty()
+                && TestCluster.total(recovered) == 2
+                && TestCluster.total(restored) == 2);
     }
 
     @Test

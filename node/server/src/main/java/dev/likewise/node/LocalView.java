@@ -60,6 +60,11 @@ record LocalView(NodeConfig config, Engine engine, PeerLinks links, SiblingLinks
     }
 
     @Override
+    public boolean hasServingSibling() {
+        return siblings.isAnyServing();
+    }
+
+    @Override
     public List<String> warnings() {
         return monitor.warnings();
     }

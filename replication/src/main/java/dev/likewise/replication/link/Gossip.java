@@ -126,7 +126,7 @@ public final class Gossip {
         ReportedState state = new ReportedState(members.table(), views.get(), false, "", false);
         boolean replaces =
                 previousIncarnations.filter(PreviousIncarnations::isPending).isPresent() && !own().isComplete();
-        driver.write(link, added.hello(now, settings, own(), run, replaces, state));
+        driver.write(link, added.hello(now, settings, own(), run, replaces, region.isServing(), state));
     }
 
     private boolean isInactive() {
@@ -217,6 +217,10 @@ public final class Gossip {
         link.protocol = settings.build().negotiate(build).orElseThrow();
         link.peerVersion = build.version();
         Party peer = link.party(ReplicaId.parse(hello.getReplica()));
+        if (peer.cluster().equals(members.table().cluster())
+                && peer.members().get(peer.id()).cell().equals(members.cell())) {
+            region.greeted(now, peer.id(), hello.getServing());
+        }
         MemberHandshake.Judgment judgment =
                 new MemberHandshake(links, succession).check(own(), peer, hello, link, now.ticks());
         updateMembers(now, judgment.members());

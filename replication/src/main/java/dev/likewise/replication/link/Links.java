@@ -136,7 +136,14 @@ final class Links {
         }
 
         /** Builds the first frame of the handshake. */
-        Frame hello(Now now, GossipSettings settings, Party own, long run, boolean replaces, ReportedState known) {
+        Frame hello(
+                Now now,
+                GossipSettings settings,
+                Party own,
+                long run,
+                boolean replaces,
+                boolean serving,
+                ReportedState known) {
             return Frame.newBuilder()
                     .setHello(HelloFrame.newBuilder()
                             .setProtocol(settings.build().maxProtocol())
@@ -150,6 +157,7 @@ final class Links {
                             .setRun(run)
                             .setDialedAddress(dialed ? address : "")
                             .setReplaces(replaces)
+                            .setServing(serving)
                             .putAllDeclarations(settings.declarations())
                             .setReport(report(now, known)))
                     .build();

@@ -40,6 +40,9 @@ public final class Region {
     /** The maximum number of forwarded requests in flight. This node handles further requests itself. */
     static final int FORWARDS_MAX = 8_192;
 
+    /** The time that a connection and its handshake may take. */
+    private static final long HELLO_SLACK_MILLIS = 1_000;
+
     /**
      * @param acks the durability that responses wait for
      * @param acksTimeoutMillis the maximum wait for the siblings' disks
@@ -67,6 +70,12 @@ public final class Region {
 
         /** Called when the home nodes or the siblings have changed. */
         void changed(Homes homes, List<SiblingStatus> siblings);
+
+        /**
+         * Called when the first sibling starts to accept writes, and when the last one stops. In between, a node that
+         * rejects writes should leave its load balancer.
+         */
+        void siblingServes(boolean any);
 
         /** Counts one forwarding attempt. */
         void count(Forwarded outcome);
@@ -161,6 +170,9 @@ public final class Region {
     private final List<Acks> shards;
     private final NavigableMap<ReplicaId, Sibling> siblings = new TreeMap<>();
 
+    /** The siblings without a link that accept writes according to their last Hello, and when that expires. */
+    private final Map<ReplicaId, Long> servingUntil = new TreeMap<>();
+
     /** By id, oldest first. */
     private final NavigableMap<Long, Attempt> attempts = new TreeMap<>();
 
@@ -169,6 +181,7 @@ public final class Region {
     private Optional<CatchUp> catchUp = Optional.empty();
     private long lastAttemptId;
     private boolean serving;
+    private boolean siblingServes;
     private Homes homes = new Homes(List.of());
     private List<SiblingStatus> status = List.of();
 
@@ -287,7 +300,7 @@ public final class Region {
 
     /** Returns whether {@link #tick} has nothing to do until a sibling connects or a catch-up starts. */
     public boolean isIdle() {
-        return siblings.isEmpty() && catchUp.isEmpty() && !isWaiting();
+        return siblings.isEmpty() && servingUntil.isEmpty() && catchUp.isEmpty() && !isWaiting();
     }
 
     /** Processes timeouts, and notifies the siblings of changes. */
@@ -361,6 +374,12 @@ public final class Region {
             status = List.copyOf(current);
             host.changed(homes, status);
         }
+        servingUntil.values().removeIf(until -> now.ticks() >= until);
+        boolean any = !servingUntil.isEmpty() || status.stream().anyMatch(SiblingStatus::serving);
+        if (any != siblingServes) {
+            siblingServes = any;
+            host.siblingServes(any);
+        }
     }
 
     private void sendHeartbeatIfDue(Now now, Sibling sibling) {
@@ -382,6 +401,19 @@ public final class Region {
 
     // Calls from Gossip. Each one ignores peers that are not siblings.
 
+    /**
+     * Handles a Hello from this node's cell, even one that leads to no link. A node with a damaged store has no links,
+     * but redials once per heartbeat.
+     */
+    public void greeted(Now now, ReplicaId peer, boolean peerServes) {
+        if (peerServes && peer.isSiblingOf(self) && !siblings.containsKey(peer)) {
+            servingUntil.put(peer, now.ticks() + 2 * settings.heartbeatMillis() + HELLO_SLACK_MILLIS);
+        } else {
+            servingUntil.remove(peer);
+        }
+        refreshHomes(now);
+    }
+
     /** Handles a new link. {@code views} are the peer's shards, by number. */
     public void up(Now now, ReplicaId peer, boolean ofOwnCell, Consumer<Frame> link, List<PeerView> views) {
         if (peer.isSiblingOf(self)) {
@@ -389,6 +421,7 @@ public final class Region {
             sibling.idempotencyRecords =
                     idempotencyRecords.map(disk -> new IdempotencyExchange(self, peer, link, host::views, disk));
             siblings.put(peer, sibling);
+            servingUntil.remove(peer);
             reported(now, peer, views, 0);
         }
     }

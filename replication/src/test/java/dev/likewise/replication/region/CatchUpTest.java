@@ -268,6 +268,9 @@ class CatchUpTest {
         public void changed(Homes homes, List<Region.SiblingStatus> siblings) {}
 
         @Override
+        public void siblingServes(boolean any) {}
+
+        @Override
         public void count(Region.Forwarded outcome) {}
     }
 }

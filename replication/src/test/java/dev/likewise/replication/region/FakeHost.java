@@ -45,6 +45,9 @@ public final class FakeHost implements Region.Host {
     }
 
     @Override
+    public void siblingServes(boolean any) {}
+
+    @Override
     public void count(Region.Forwarded outcome) {
         counted.add(outcome);
     }

@@ -69,6 +69,25 @@ final class DamageScenarios extends Scenarios {
         convergeTo(3);
     }
 
+    @Script("a damaged node leaves its load balancer while its sibling accepts writes, and returns when that one fails")
+    void damagedNodeYieldsToItsSibling() {
+        startWithDisasters(Plan.faultFree(2).with(Plan.Regions.of(1)));
+        likeEverywhere("x");
+        SimRegion first = cluster.world.node(0).process().simRegion;
+        SimRegion second = cluster.world.node(1).process().simRegion;
+        // The sibling offers no snapshot, because its verification will find this damage.
+        damage(1, Kind.LATENT);
+        damage(0, Kind.FOUND);
+        await("the damage is found", () -> !first.isServing());
+        await("the sibling stops too, or the node yields", () -> !second.isServing() || first.yieldsToSibling());
+        cluster.require("a node that rejects writes yields to a sibling that accepts them", first.yieldsToSibling());
+        await("the sibling finds its damage", () -> !second.isServing());
+        cluster.run(LIMIT_MILLIS);
+        cluster.require(
+                "no node yields unless a sibling accepts writes",
+                !first.yieldsToSibling() && !second.yieldsToSibling());
+    }
+
     @Script("the only intact store is retired, and has less data than the damaged one")
     void intactMemberIsRetired() {
         startWithDisasters(purged(2));

@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.ForwardFrame;
+import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Fence;
@@ -106,6 +107,18 @@ enum RegionMutation implements Mutation {
             return false;
         }
     },
+    HELLO_NEVER_SERVING(Detector.scenario("damaged-node-yields-to-its-sibling")) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            return withServing(frame, false);
+        }
+    },
+    HELLO_ALWAYS_SERVING(Detector.scenario("damaged-node-yields-to-its-sibling")) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            return withServing(frame, true);
+        }
+    },
     ALWAYS_OWN_HOME(Detector.scenario("regions-without-faults")) {
         @Override
         public boolean forwards() {
@@ -117,6 +130,14 @@ enum RegionMutation implements Mutation {
 
     RegionMutation(Detector detector) {
         this.detector = detector;
+    }
+
+    private static Frame withServing(Frame frame, boolean serving) {
+        return frame.hasHello()
+                ? frame.toBuilder()
+                        .setHello(frame.getHello().toBuilder().setServing(serving))
+                        .build()
+                : frame;
     }
 
     @Override

@@ -47,6 +47,7 @@ final class SimRegion implements Region.Host {
     private final Set<Attempt> unacknowledged = new LinkedHashSet<>();
     private Homes homes = new Homes(List.of());
     private List<Region.SiblingStatus> siblings = List.of();
+    private boolean siblingServes;
     private boolean tickScheduled;
 
     SimRegion(World world, SimProcess process) {
@@ -73,6 +74,16 @@ final class SimRegion implements Region.Host {
         if (world.plan.hasSiblings()) {
             world.trace.log(node.index, () -> "home nodes are " + now.nodes() + describe(linked));
         }
+    }
+
+    @Override
+    public void siblingServes(boolean any) {
+        siblingServes = any;
+    }
+
+    /** Whether the node rejects writes and leaves its load balancer for that reason. */
+    boolean yieldsToSibling() {
+        return !isServing() && siblingServes;
     }
 
     private static String describe(List<Region.SiblingStatus> linked) {

@@ -388,7 +388,12 @@ class ColdStorageTest {
         Path disk = dir.resolve("new disk");
         if (isRestored) {
             CommandRun restore = CommandRun.withNodes(
-                    "restore", dir.resolve("backups/monday").toString(), "--data", disk.toString(), "--yes");
+                    "restore",
+                    dir.resolve("backups/monday").toString(),
+                    "--data",
+                    disk.toString(),
+                    "--only-member",
+                    "--yes");
             assertThat(restore.exitCode()).as(restore.toString()).isZero();
         }
 

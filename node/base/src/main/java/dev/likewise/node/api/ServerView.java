@@ -30,6 +30,11 @@ public interface ServerView {
     /** Returns why the server does not serve reads, or empty if it does. Does not depend on writes or links. */
     Optional<String> notReadable();
 
+    /** Returns whether another node of this region and cell accepts writes. A gateway has no siblings. */
+    default boolean hasServingSibling() {
+        return false;
+    }
+
     /**
      * Returns whether the node is still performing its initial sync, or catching up with its siblings after a restart.
      */

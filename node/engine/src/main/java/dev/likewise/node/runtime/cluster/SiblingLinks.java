@@ -37,6 +37,7 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     private final EnumCounters<Region.Forwarded> forwards = new EnumCounters<>(Region.Forwarded.class);
     private volatile Homes homes = new Homes(List.of());
     private volatile List<Region.SiblingStatus> siblings = List.of();
+    private volatile boolean siblingServes;
     private volatile Consumer<Region.IncomingForward> home =
             incoming -> incoming.reply().accept(ForwardResponseFrame.newBuilder());
 
@@ -99,6 +100,11 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     /** The siblings whose link is up. */
     public List<Region.SiblingStatus> status() {
         return siblings;
+    }
+
+    /** Returns whether a sibling is known to accept writes, with or without a link. */
+    public boolean isAnyServing() {
+        return siblingServes;
     }
 
     @Override
@@ -192,6 +198,11 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     public void changed(Homes now, List<Region.SiblingStatus> linked) {
         homes = now;
         siblings = linked;
+    }
+
+    @Override
+    public void siblingServes(boolean any) {
+        siblingServes = any;
     }
 
     @Override

@@ -66,9 +66,9 @@ public final class StatusRoutes implements Feature {
     }
 
     /**
-     * {@code GET /readyz}: reports whether the node serves reads or, with {@code ?for=writes}, whether it accepts
-     * writes. The two checks are separate because a node with a full disk still serves counts, and a load balancer
-     * should keep sending it reads, especially if it is the only node of its region.
+     * {@code GET /readyz}: reports whether a load balancer should use this node. A node that only serves reads yields
+     * to a sibling that also accepts writes, and stays if there is none, so that its region still serves counts.
+     * {@code ?for=reads} and {@code ?for=writes} check this node alone.
      */
     static void readiness(Services services, Request request, Responder responder) {
         List<String> reasons = reasons(services, request.query().text("for"));
@@ -78,13 +78,12 @@ public final class StatusRoutes implements Feature {
     }
 
     private static List<String> reasons(Services services, String purpose) {
-        if (purpose == null || purpose.equals("reads")) {
-            return services.view().notReadable().stream().toList();
-        }
-        if (purpose.equals("writes")) {
-            return reasons(services);
-        }
-        throw ServiceException.field("for", "for: '" + purpose + "' (expected: reads or writes)");
+        String best = services.view().hasServingSibling() ? "writes" : "reads";
+        return switch (purpose == null ? best : purpose) {
+            case "reads" -> services.view().notReadable().stream().toList();
+            case "writes" -> reasons(services);
+            default -> throw ServiceException.field("for", "for: '" + purpose + "' (expected: reads or writes)");
+        };
     }
 
     /** Returns the reasons why the node does not serve both reads and writes, or an empty list if it does. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,10 +49,14 @@ class PermissionsTest {
             assertPrivate(data);
 
             Trees.remove(data);
-            new Restore(dir.resolve("backup"), data).run();
+            new Restore(
+                            dir.resolve("backup"),
+                            data,
+                            Optional.of(us.view().members().cluster()))
+                    .run();
             assertPrivate(data);
 
-            TestCluster.join(cluster.start(cluster.config("us")), cluster.get("eu"));
+            cluster.start(cluster.config("us"));
             await().until(() -> QuarantinedStore.all(data).get(0).recovery() == QuarantinedStore.RecoveryState.DONE);
         }
         assertPrivate(data);

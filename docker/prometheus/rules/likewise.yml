@@ -269,7 +269,7 @@ groups:
           severity: critical
         annotations:
           summary: "the disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
-          description: "A node with a full disk rejects writes but keeps all its data. Free some space or enlarge the disk. Do not touch the files in db."
+          description: "Without room, a node cannot rebuild a damaged store. With a full disk it rejects writes, but keeps all its data. Free some space or enlarge the disk. Do not touch the files in db."
           runbook_url: docs/how-to/operate/runbooks/disks.md#likewisedisknearfull
       - alert: LikewiseAuditOverdue
         expr: likewise_audit_age_seconds > 2 * (likewise_audit_interval_seconds + likewise_audit_pass_seconds) and likewise_audit_interval_seconds > 0

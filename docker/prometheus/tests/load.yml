@@ -106,7 +106,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'the disk of us-1 has 99B left'
-              description: "A node with a full disk rejects writes but keeps all its data. Free some space or enlarge the disk. Do not touch the files in db."
+              description: "Without room, a node cannot rebuild a damaged store. With a full disk it rejects writes, but keeps all its data. Free some space or enlarge the disk. Do not touch the files in db."
               runbook_url: docs/how-to/operate/runbooks/disks.md#likewisedisknearfull
   - name: a hot shard fires, but random variation on an idle node does not
     interval: 1m

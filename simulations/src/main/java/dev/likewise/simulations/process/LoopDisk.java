@@ -2,6 +2,7 @@ package dev.likewise.simulations.process;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -47,6 +48,14 @@ public final class LoopDisk implements AutoCloseable {
             }
         } catch (IOException full) {
             // The disk is full, as intended.
+        }
+    }
+
+    /** Consumes or releases space, so that about this much is free. */
+    public void leave(long bytes) throws IOException {
+        fill();
+        try (FileChannel filler = FileChannel.open(mountPoint.resolve(FILLER), StandardOpenOption.WRITE)) {
+            filler.truncate(filler.size() - bytes).force(true);
         }
     }
 

@@ -118,8 +118,9 @@ public record Settings(
                     agree = LOCAL,
                     value = "10",
                     range = "0 to 100",
-                    help = "The percentage of the data directory's disk that must be free. With less, the node's"
-                            + " health and the Prometheus rules report LikewiseDiskNearFull; 0 disables that alert.")
+                    help = "The percentage of the data directory's disk that must be free. With less, or with"
+                            + " hardly enough to rebuild the store, the node's health and the Prometheus rules report"
+                            + " LikewiseDiskNearFull; 0 disables that alert.")
             int diskFreePercentMin,
 
             @Setting(

@@ -198,7 +198,7 @@ public enum Alert {
             ofMinutes(5),
             "the disk of {} has {}B left",
             SAFE,
-            "A node with a full disk rejects writes but keeps all its data.",
+            "Without room, a node cannot rebuild a damaged store. With a full disk it rejects writes, but keeps all its data.",
             "Free some space or enlarge the disk. Do not touch the files in db."),
     AUDIT_OVERDUE(
             WARNING,

@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class ActiveStore implements EngineStore.Source, EngineListener, Monitored {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveStore.class);
 
+    /** The alert fires while the store can still grow by a tenth before a rebuild would no longer fit. */
+    private static final double REBUILD_MARGIN = 1.1;
+
     private final DataHome home;
     private final int freePercentMin;
     private final Supervisor supervisor;
@@ -84,6 +87,18 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
         damage.thenAccept(action);
     }
 
+    /**
+     * Returns how much more free disk space the node needs to rebuild its store beside the present one, or 0 if it has
+     * enough. On a stand-in, this refers to the store that does not open. Lists a directory, but reads no file.
+     */
+    public long bytesMissingForRebuild() {
+        return Math.max(0, bytesForRebuild() - home.files().dir().toFile().getUsableSpace());
+    }
+
+    private long bytesForRebuild() {
+        return RocksNodeStore.bytesForRebuild(home.files().dir(), home.options());
+    }
+
     /** Returns how an empty shard is to be interpreted. Never blocks. */
     public StartMode startMode() {
         return startMode;
@@ -109,7 +124,8 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
         if (free < required) {
             check.raise(
                     Alert.DISK_NEAR_FULL,
-                    "",
+                    "It should have " + Formats.binaryPrefixed(required) + "B free. Rebuilding its store would take "
+                            + Formats.binaryPrefixed((double) bytesForRebuild()) + "B.",
                     List.of(check.diskSpaceStep()),
                     check.node(),
                     Formats.binaryPrefixed(free));
@@ -136,8 +152,12 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
                     .is(disk.getUsableSpace());
             out.gauge("likewise_disk_size_bytes", "Size of the disk of the data directory.")
                     .is(disk.getTotalSpace());
-            out.gauge("likewise_disk_free_min_bytes", "Free space below which the disk counts as nearly full.")
-                    .is(disk.getTotalSpace() / 100 * freePercentMin);
+            long required =
+                    Math.max(disk.getTotalSpace() / 100 * freePercentMin, (long) (REBUILD_MARGIN * bytesForRebuild()));
+            out.gauge(
+                            "likewise_disk_free_min_bytes",
+                            "Free space below which the disk counts as nearly full: disk-free-percent-min, or a tenth more than a rebuild of the store needs.")
+                    .is(freePercentMin == 0 ? 0 : required);
         } catch (IOException e) {
             LOG.debug("Cannot read the disk metrics", e);
         }

@@ -150,12 +150,12 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     public void checkHealth(HealthCheck check) {
         String salvage = Formats.program() + " salvage --data " + check.data();
         for (String name : home.files().damagedStores()) {
-            Step remove =
-                    check.machine().shell("once its writes are recovered, remove it:", salvage + " --remove " + name);
+            Step remove = check.machine().shell("remove it:", salvage + " --remove " + name);
+            boolean isRecovered = !home.files().unrecovered().contains(name);
             check.raise(
                     Alert.STORE_REBUILT,
                     "The quarantined store is " + name + ".",
-                    List.of(check.diskErrorStep(), remove),
+                    isRecovered ? List.of(check.diskErrorStep(), remove) : List.of(check.diskErrorStep()),
                     check.node());
         }
         for (IncompleteRecovery recovery : incomplete()) {
@@ -196,8 +196,8 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 incomplete.put(
                         name,
                         new IncompleteRecovery(
-                                "The recovery from " + home.files().quarantineDir(name)
-                                        + " has failed, and is retried.",
+                                "The recovery from " + home.files().quarantineDir(name) + " has failed, and is retried."
+                                        + remedyForFullDisk(name),
                                 Optional.empty()));
                 throw e;
             }
@@ -211,6 +211,16 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                         .ifPresent(omitted -> incomplete.put(name, omitted));
             }
         }
+    }
+
+    /** A failed recovery has deleted its temporary files, so the disk need not look full. */
+    private String remedyForFullDisk(String name) {
+        long missing = Salvage.bytesNeeded(home.files().quarantineDir(name), home.options())
+                - home.files().dir().toFile().getUsableSpace();
+        return missing <= 0
+                ? ""
+                : " There is no space left for it: free " + ((missing >> 20) + 1)
+                        + " MiB or enlarge the disk, and it resumes automatically. Keep the quarantined store.";
     }
 
     /** Describes what needs an operator's attention. Other withheld writes do not, because users have removed them. */

@@ -347,7 +347,12 @@ public final class DataDirectory {
 
     /** Returns the size of the database files in bytes. Files created or deleted concurrently may be missed. */
     long diskBytes() {
-        File[] files = db().toFile().listFiles();
+        return diskBytes("");
+    }
+
+    /** As {@link #diskBytes()}, for the files whose names have a suffix. */
+    long diskBytes(String suffix) {
+        File[] files = db().toFile().listFiles((in, name) -> name.endsWith(suffix));
         return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
     }
 

@@ -250,6 +250,15 @@ public final class RocksNodeStore implements EngineStore {
         new DataDirectory(dir).probeDisk(options.writeBufferBytes(), 0);
     }
 
+    /**
+     * Estimates the most disk space that a rebuild uses beside the store in a data directory, which need not open. The
+     * table files of the new store take almost three times their final size while it compacts the snapshot. So do the
+     * finished store and the {@link Salvage} copy together. Lists a directory.
+     */
+    public static long bytesForRebuild(Path dir, StoreSettings options) {
+        return 3 * new DataDirectory(dir).diskBytes(".sst") + options.walBytesMax() + options.writeBufferBytes();
+    }
+
     /** The store's cluster and replica. */
     public StoreIdentity identity() {
         return identity;

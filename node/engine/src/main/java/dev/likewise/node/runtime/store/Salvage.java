@@ -31,6 +31,12 @@ public final class Salvage {
         this.canceled = canceled;
     }
 
+    /** Estimates the most disk space that the copy of a store takes, which is during its compaction. */
+    public static long bytesNeeded(Path from, StoreSettings settings) {
+        DataDirectory store = new DataDirectory(from);
+        return store.diskBytes() + store.diskBytes(".sst") * 3 / 4 + settings.writeBufferBytes();
+    }
+
     /**
      * Makes the copy. Blocks.
      *
@@ -41,14 +47,15 @@ public final class Salvage {
      */
     public static List<String> copy(Path from, Path to, StoreSettings settings, BooleanSupplier canceled)
             throws IOException {
-        long needed = new DataDirectory(from).diskBytes() + settings.writeBufferBytes();
+        long needed = bytesNeeded(from, settings);
         if (from.toFile().getUsableSpace() < needed) {
             throw new StoreException(
                     "no space left to read the damaged store in " + from + ": free " + (needed >> 20) + " MiB",
                     null,
                     true);
         }
-        try (Tables copy = Tables.open(Files.createDirectories(to.resolve("db")), settings, Tables.OpenMode.CREATE)) {
+        try (Tables copy =
+                Tables.open(Files.createDirectories(to.resolve("db")), settings, Tables.OpenMode.CREATE_COMPACT)) {
             return new Salvage(copy, canceled).run(from.resolve("db"), to.resolve("scratch"));
         }
     }

@@ -27,6 +27,7 @@ import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
@@ -58,6 +59,8 @@ final class Tables implements AutoCloseable {
     enum OpenMode {
         /** Creates a missing database or column family. */
         CREATE,
+        /** As {@link #CREATE}, for a copy that must take little space. Compresses new files as much as old ones. */
+        CREATE_COMPACT,
         READ_WRITE,
         /** For a damaged database, in which a compaction would fail and make all flushes fail. */
         WITHOUT_COMPACTION,
@@ -112,16 +115,21 @@ final class Tables implements AutoCloseable {
             Tuning tuning = new Tuning(natives, options);
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (Family family : Family.values()) {
+                ColumnFamilyOptions tuned =
+                        mode == OpenMode.CREATE_COMPACT ? tuning.compact(family) : tuning.family(family);
                 descriptors.add(new ColumnFamilyDescriptor(
-                        family.diskName(),
-                        tuning.family(family).setDisableAutoCompactions(mode == OpenMode.WITHOUT_COMPACTION)));
+                        family.diskName(), tuned.setDisableAutoCompactions(mode == OpenMode.WITHOUT_COMPACTION)));
             }
             // RocksDB requires its default column family, which stays empty.
             descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tuning.family(Family.META)));
             List<ColumnFamilyHandle> opened = new ArrayList<>();
             RocksDB rocks = mode == OpenMode.READ_ONLY
                     ? RocksDB.openReadOnly(tuning.readOnlyDatabase(), dir.toString(), descriptors, opened)
-                    : RocksDB.open(tuning.database(mode == OpenMode.CREATE), dir.toString(), descriptors, opened);
+                    : RocksDB.open(
+                            tuning.database(mode == OpenMode.CREATE || mode == OpenMode.CREATE_COMPACT),
+                            dir.toString(),
+                            descriptors,
+                            opened);
             natives.add(rocks);
             opened.forEach(natives::add);
             Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);

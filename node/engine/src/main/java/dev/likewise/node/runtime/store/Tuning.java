@@ -64,6 +64,8 @@ final class Tuning {
                 // The default starts 16 threads for each family, however few files it has.
                 .setMaxFileOpeningThreads(2)
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
+                // Reserving more than a file needs can take the last free space from the files that are written next.
+                .setAllowFAllocate(false)
                 .setBytesPerSync(BYTES_PER_BACKGROUND_SYNC)
                 // At the default level, a scrub logs keys, whose ids would then survive a later erasure.
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -103,6 +105,13 @@ final class Tuning {
             case REGISTERS, ELEMENTS, COUNTERS -> tiered(made);
             case LOG, TOMBSTONES, STAGE, IDEMPOTENCY_RECORDS, META -> leveled(made);
         };
+    }
+
+    /** As {@link #family}, but slower to write, because new files get the compression of the last level. */
+    ColumnFamilyOptions compact(Family family) {
+        return family(family)
+                .setCompressionType(CompressionType.ZSTD_COMPRESSION)
+                .setCompressionOptions(natives.add(new CompressionOptions()).setLevel(ZSTD_LEVEL));
     }
 
     /**

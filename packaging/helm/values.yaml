@@ -168,12 +168,10 @@ backup:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 768Mi}
 
-# Fills empty volumes from a backup, with backup.s3 and secrets.s3. Unset it when the nodes are ready.
+# Starts a new cluster from a backup on empty volumes, with backup.s3 and secrets.s3. Unset it when the nodes are ready.
 restore:
   # One backup of this release, like s3://BUCKET/PREFIX/FOLDER/TIME-POD.
   from: ""
-  # The id of a running cluster to join. Without it, the backup starts a new cluster.
-  join: ""
 
 # The pod of `helm test`, which runs `likewise status`.
 test:

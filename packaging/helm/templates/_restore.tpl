@@ -11,7 +11,7 @@
 {{- if not $pod }}
   {{- fail "restore.from names no pod of this release: give the whole path of one backup, which ends in TIME-POD, and use the fullnameOverride and replicas of the release that made it" }}
 {{- end }}
-{{- $args := list $from "--data=/data" "--yes" (empty .Values.restore.join | ternary "--only-member" (print "--join=" .Values.restore.join)) }}
+{{- $args := list $from "--data=/data" "--yes" }}
 {{- if hasPrefix "s3://" $from }}
   {{- $args = concat $args (include "likewise.s3Options" . | fromJsonArray) }}
 {{- end -}}

@@ -255,7 +255,7 @@ public abstract class SplitCommand extends ClientCommand {
     @Command(
             name = "recover",
             description = "Makes a node replace its cell after all nodes of that cell were lost. First restore a backup"
-                    + " on it with --only-member, or import the archive into it, and let a gateway connect. The node"
+                    + " on it, or import the archive into it, and let a gateway connect. The node"
                     + " then deletes the data of all users that belong to other cells, after saving the writes that"
                     + " those cells may lack. Exits with status 0 if that has"
                     + " ended, and with status 1 after --timeout (default: 1h).",

@@ -12,7 +12,6 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.common.Trees;
-import dev.likewise.crdt.ClusterId;
 import dev.likewise.node.runtime.disk.Restore;
 import dev.likewise.node.runtime.disk.Restore.Restorable;
 import dev.likewise.node.runtime.disk.Restore.Restored;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,14 +28,14 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise restore}. */
 @Command(
         name = "restore",
-        description = "Restores a backup into a data directory where no node runs. Use --only-member"
-                + " to test a backup or to rebuild a lost cluster, and --join to replace one lost node. The copy is verified,"
+        description = "Restores a backup into a data directory where no node runs. The data becomes a new"
+                + " cluster, which cannot affect the one that made the backup until 'likewise cluster join' merges them. The copy is verified,"
                 + " and a failed or interrupted restore can be repeated.",
         footer = {
             "",
             "Examples:",
-            "  likewise restore /var/backups/monday --data /srv/likewise --join 5f0c2a9e41d7b863",
-            "  likewise restore s3://cold/backups/monday --data /var/lib/likewise/data --only-member --yes"
+            "  likewise restore /var/backups/monday --data /srv/likewise",
+            "  likewise restore s3://cold/backups/monday --data /var/lib/likewise/data --yes"
         })
 public final class RestoreCommand extends BaseCommand {
     @Parameters(
@@ -54,19 +52,6 @@ public final class RestoreCommand extends BaseCommand {
             required = true,
             description = "The node's data directory; it must be empty or missing.")
     Path data;
-
-    @Option(
-            names = "--only-member",
-            description = "Start a new cluster with the backup's data. It gets a new id, so it cannot affect the"
-                    + " cluster that made the backup.")
-    boolean onlyMember;
-
-    @Option(
-            names = "--join",
-            paramLabel = "CLUSTER_ID",
-            description = "Replace the backup's node in a running cluster, whose id 'likewise status' shows. The node"
-                    + " copies that cluster's data and adds the taps that only the backup has.")
-    String join;
 
     @Mixin
     Confirmation confirmation;
@@ -88,12 +73,6 @@ public final class RestoreCommand extends BaseCommand {
         try (ArchiveStorage storage = s3.open(BackupCommand.LOCATION, source, trust.read(shell), shell.environment())) {
             BackupLocation location = new BackupLocation(storage);
             List<String> files = location.files();
-            // Report mistakes before the download, which may take hours.
-            if (onlyMember == (join != null)) {
-                throw Failure.usage("specify either --only-member, to start a new cluster with this data, or --join"
-                        + " CLUSTER_ID, to replace a lost node in its running cluster");
-            }
-            Optional.ofNullable(join).ifPresent(RestoreCommand::clusterId);
             Path download = Restore.downloadDirectory(data);
             try {
                 Trees.remove(download);
@@ -116,13 +95,8 @@ public final class RestoreCommand extends BaseCommand {
     }
 
     private int restore(Path backup, Output output) {
-        Restore restore = new Restore(backup, data, Optional.ofNullable(join).map(RestoreCommand::clusterId));
+        Restore restore = new Restore(backup, data);
         Restorable restorable = restore.preview();
-        if (onlyMember == (join != null)) {
-            throw Failure.usage("specify either --only-member, to start a new cluster with this data, or --join "
-                    + restorable.clusterId().map(ClusterId::toString).orElse("CLUSTER_ID")
-                    + ", to replace the lost node " + restorable.replica().fullName() + " in its running cluster");
-        }
         output.target(restorable.cluster().map(name -> "cluster " + name + ", ").orElse("") + "node "
                 + restorable.replica().fullName() + " in " + data.toAbsolutePath());
         if (confirmation.isDryRun()) {
@@ -140,25 +114,10 @@ public final class RestoreCommand extends BaseCommand {
         return ExitCode.OK;
     }
 
-    private static ClusterId clusterId(String text) {
-        try {
-            return ClusterId.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw Failure.usage(e.getMessage());
-        }
-    }
-
     private String describe(Restorable restorable) {
         return "would restore " + restorable.replica() + " as of " + restorable.at() + " into "
                 + Text.printable(data.toString()) + ": " + Text.bytes(restorable.bytes())
-                + (onlyMember
-                        ? "; it starts a new cluster."
-                        : "; it replaces that node in cluster " + join
-                                + restorable
-                                        .clusterId()
-                                        .filter(id -> !id.toString().equals(join))
-                                        .map(id -> ", and adds the data of another cluster, " + id + ", to it.")
-                                        .orElse("."));
+                + "; it starts a new cluster.";
     }
 
     private void print(Output output, Restorable restorable) {
@@ -167,7 +126,6 @@ public final class RestoreCommand extends BaseCommand {
         json.put("at", restorable.at().toString());
         json.put("bytes", restorable.bytes());
         json.put("data", data.toString());
-        json.put("only_member", onlyMember);
         json.put("dry_run", true);
         output.result(json, describe(restorable));
     }
@@ -179,7 +137,6 @@ public final class RestoreCommand extends BaseCommand {
         json.put("at", restored.at().toString());
         json.put("bytes", restored.bytes());
         json.put("data", data.toString());
-        json.put("only_member", onlyMember);
         json.put("cluster_id", restored.clusterId().toString());
         return json;
     }
@@ -187,9 +144,8 @@ public final class RestoreCommand extends BaseCommand {
     private void print(Output output, Restored restored) {
         output.line("restored " + restored.replica() + " of cluster " + restored.cluster() + " as of " + restored.at()
                 + " into " + Text.printable(data.toString()) + ": " + Text.bytes(restored.bytes()));
-        output.note("Start the node " + restored.replica().fullName() + " with this directory: "
-                + (onlyMember
-                        ? "it is the only member of the new cluster " + restored.clusterId() + "."
-                        : "it joins cluster " + join + " and recovers what only the backup has."));
+        output.note("Start the node " + restored.replica().fullName()
+                + " with this directory: it is the only member of the new cluster " + restored.clusterId()
+                + ". To merge it into a running cluster, then run 'likewise cluster join' on it.");
     }
 }

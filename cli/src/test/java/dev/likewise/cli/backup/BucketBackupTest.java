@@ -126,12 +126,12 @@ class BucketBackupTest {
                 .contains("specify one of")
                 .contains(backup);
         assertThat(run("backup verify " + backup).out()).isEqualTo(backup + " is intact\n");
-        assertThat(run("restore " + backup + " --only-member --yes --data " + dir.resolve("us"))
+        assertThat(run("restore " + backup + " --yes --data " + dir.resolve("us"))
                         .err())
                 .contains("holds a node's store");
         try (TestCluster empty = new TestCluster(dir.resolve("new"))) {
             Path data = dir.resolve("new/us");
-            CommandRun restore = run("restore " + backup + " --only-member --yes --data " + data);
+            CommandRun restore = run("restore " + backup + " --yes --data " + data);
             assertThat(restore.exitCode()).as(restore.toString()).isZero();
             assertThat(data.toFile().list()).containsExactly("db");
             Node restored = empty.start(empty.config("us"));
@@ -165,7 +165,7 @@ class BucketBackupTest {
                 .orElseThrow()
                 .replace("/SHA256SUMS", "");
         assertThat(run("backup verify " + partial).err()).contains("is not a complete backup");
-        assertThat(run("restore " + partial + " --only-member --yes --data " + dir.resolve("new"))
+        assertThat(run("restore " + partial + " --yes --data " + dir.resolve("new"))
                         .err())
                 .contains("is not a complete backup");
         assertThat(run("backup verify s3://cold/backups").err())
@@ -191,7 +191,7 @@ class BucketBackupTest {
         assertThat(verify.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(verify.out())
                 .contains(tables.get(0) + " does not match its checksum", tables.get(1) + " is missing");
-        assertThat(run("restore " + backup + " --only-member --yes --data " + dir.resolve("new"))
+        assertThat(run("restore " + backup + " --yes --data " + dir.resolve("new"))
                         .err())
                 .contains("is damaged");
         assertThat(dir.resolve("new/db")).doesNotExist();

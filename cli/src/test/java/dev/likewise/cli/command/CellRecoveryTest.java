@@ -92,7 +92,6 @@ class CellRecoveryTest {
                 dir.resolve("a").resolve(backup).toString(),
                 "--data",
                 config.data().toString(),
-                "--only-member",
                 "--yes");
     }
 
@@ -589,14 +588,14 @@ class CellRecoveryTest {
                 dir.resolve("unsplit/b/later").toString(),
                 "--data",
                 config.data().toString(),
-                "--join",
-                clusterOf(recovered),
                 "--yes");
         Node restored = replacements.start(config);
+        TestCluster.join(restored, recovered);
 
-        await().until(() -> restored.view().notReady().isEmpty()
-                && TestCluster.total(recovered) == 2
-                && TestCluster.total(restored) == 2);
+        await().ignoreExceptions()
+                .until(() -> restored.view().notReady().isEmpty()
+                        && TestCluster.total(recovered) == 2
+                        && TestCluster.total(restored) == 2);
     }
 
     @Test

@@ -66,7 +66,7 @@ class FrozenDataTest {
     void backupIsRestored(Path release) throws IOException {
         String backup = Releases.unpack(release, "backup", dir).toString();
         ok("backup", "verify", backup);
-        ok("restore", backup, "--data", dir + "/data", "--only-member", "--yes");
+        ok("restore", backup, "--data", dir + "/data", "--yes");
 
         try (RunningCommand node = node(dir.resolve("data"))) {
             assertHolds(node, release.resolve("backup.ndjson"));

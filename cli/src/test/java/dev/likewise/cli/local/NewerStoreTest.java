@@ -73,8 +73,8 @@ class NewerStoreTest {
 
     private void assertBackupIsRejectedUntouched(String error) throws IOException {
         assertRejectedUntouched("backup verify DIR/backup", error);
-        assertRejectedUntouched("restore DIR/backup --data DIR/new --only-member --yes", error);
-        assertRejectedUntouched("restore DIR/backup --data DIR/new --only-member --dry-run", error);
+        assertRejectedUntouched("restore DIR/backup --data DIR/new --yes", error);
+        assertRejectedUntouched("restore DIR/backup --data DIR/new --dry-run", error);
     }
 
     private void assertRejectedUntouched(String command, String error) throws IOException {

@@ -68,22 +68,17 @@ class RestoreCommandTest {
             assertThat(rejected.exitCode()).isEqualTo(ExitCode.REJECTED);
             assertThat(rejected.err()).contains("is not empty: choose another name");
         }
-        assertThat(CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString())
-                        .err())
-                .containsPattern("either --only-member, .* or --join [0-9a-f]{16}, ");
         assertThat(CommandRun.of(node(backup)).err()).contains("is a backup or a quarantined store");
-        CommandRun asked = CommandRun.of("restore", backup.toString(), "--only-member", "--data", data.toString());
+        CommandRun asked = CommandRun.of("restore", backup.toString(), "--data", data.toString());
         assertThat(asked.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(asked.err()).contains("nothing was restored: confirm by typing 'yes' on a terminal, or use --yes");
-        CommandRun dry =
-                CommandRun.of("restore", backup.toString(), "--only-member", "--data", data.toString(), "--dry-run");
+        CommandRun dry = CommandRun.of("restore", backup.toString(), "--data", data.toString(), "--dry-run");
         assertThat(dry.out())
                 .startsWith("would restore " + before + " as of ")
                 .contains(" into " + data + ": ")
                 .endsWith("; it starts a new cluster.\n");
         assertThat(data).doesNotExist();
-        CommandRun restored =
-                CommandRun.of("restore", "--yes", backup.toString(), "--only-member", "--data", data.toString());
+        CommandRun restored = CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString());
 
         assertThat(restored.exitCode()).as(restored.err()).isEqualTo(ExitCode.OK);
         assertThat(restored.out())
@@ -97,8 +92,7 @@ class RestoreCommandTest {
                             .out())
                     .isEqualTo("1\n");
         }
-        CommandRun twice =
-                CommandRun.of("restore", "--yes", backup.toString(), "--only-member", "--data", data.toString());
+        CommandRun twice = CommandRun.of("restore", "--yes", backup.toString(), "--data", data.toString());
         assertThat(twice.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(twice.err())
                 .isEqualTo("likewise: '" + data + "' holds a node's store: stop that node if it runs and move the"
@@ -120,11 +114,10 @@ class RestoreCommandTest {
                     running.json().text("admin"));
         }
         Path backups = dir.resolve("backups");
-        String[] restoreFrom = {"restore", backups + "/monday", "--data", dir + "/again", "--only-member", "--dry-run"};
+        String[] restoreFrom = {"restore", backups + "/monday", "--data", dir + "/again", "--dry-run"};
 
         assertThat(CommandRun.of(restoreFrom).out()).startsWith("would restore " + replica);
-        assertThat(CommandRun.of("restore", "monday", "--data", dir + "/again", "--only-member")
-                        .err())
+        assertThat(CommandRun.of("restore", "monday", "--data", dir + "/again").err())
                 .isEqualTo(
                         "likewise: 'monday' is not a backup (there is no such directory): specify a directory created by 'likewise backup'\n");
 
@@ -147,13 +140,11 @@ class RestoreCommandTest {
                     "--admin",
                     running.json().text("admin"));
         }
-        CommandRun run = CommandRun.of(
-                "restore", "--yes", backup.toString(), "--data", dir + "/again", "--only-member", "--json");
+        CommandRun run = CommandRun.of("restore", "--yes", backup.toString(), "--data", dir + "/again", "--json");
 
         assertThat(run.json().text("replica")).isEqualTo(replica);
         assertThat(run.json().text("cluster")).isEqualTo("c");
         assertThat(run.json().text("data")).isEqualTo(dir + "/again");
-        assertThat(run.json().flag("only_member")).isTrue();
         assertThat(run.json().text("cluster_id")).matches("[0-9a-f]{16}");
         assertThat(run.json().number("bytes")).isPositive();
         assertThat(run.err())

@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node.LocalRegions;
@@ -246,6 +247,21 @@ public final class TestCluster implements AutoCloseable {
     public void close() {
         // Closing in parallel would be faster, but an operator stops nodes one by one.
         nodes.values().forEach(Node::close);
+    }
+
+    /** Merges a node into another's cluster, as {@code likewise cluster join} does, and waits until it accepts writes. */
+    public static void join(Node node, Node member) {
+        ClusterId cluster = member.view().members().cluster();
+        Awaitility.await()
+                .ignoreExceptions()
+                .untilAsserted(() -> node.retirements()
+                        .join(cluster, false, false)
+                        .toCompletableFuture()
+                        .get());
+        Awaitility.await()
+                .ignoreExceptions()
+                .until(() -> node.view().members().cluster().equals(cluster)
+                        && node.writes().rejection().isEmpty());
     }
 
     /** Copies a backup into a directory, as {@code likewise backup} does. */

@@ -110,7 +110,7 @@ record CellHandshake(Side own, Side peer) {
                 ? Optional.of(new Rejected(
                         RejectionFrame.Code.CELL,
                         node + " has data from before a split, and must re-bootstrap to join " + other.state()
-                                + "; if it does not, back it up and restore it with --join"))
+                                + "; if it does not, start it with an empty data directory"))
                 : Optional.empty();
     }
 

@@ -212,7 +212,7 @@ final class Succession {
             return "Run 'likewise cluster accept-loss --force'";
         }
         if (!own.isComplete()) {
-            return "Restore its quarantined store with --only-member";
+            return "Restore its quarantined store";
         }
         return donor.ownsCellOf(own)
                 ? "Stop the other side and run 'likewise cells recover' on this one"

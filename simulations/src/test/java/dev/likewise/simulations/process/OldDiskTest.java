@@ -76,14 +76,14 @@ class OldDiskTest {
                 home.resolve("backups/monday").toString(),
                 "--data",
                 us.data().toString(),
-                "--join",
-                http.get(eu.adminUrl() + "/v1/admin/status")
-                        .orElseThrow()
-                        .required("cluster_id")
-                        .asText(),
                 "--yes");
         us.start(all);
-        us.awaitReady();
+        String cluster = http.get(eu.adminUrl() + "/v1/admin/status")
+                .orElseThrow()
+                .required("cluster_id")
+                .asText();
+        await().ignoreExceptions()
+                .untilAsserted(() -> likewise("cluster", "join", cluster, "--yes", "--admin", us.adminUrl()));
         QuarantinedStore.RecoveryReport report = awaitRecovery(us);
 
         assertThat(client.count(us.url(), "p")).contains(0L);

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.simulations.chaos.Http;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
@@ -14,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -93,14 +97,12 @@ class OperatorMistakesTest {
                         "likewise cluster join " + status(spare, "cluster_id") + " --yes --admin " + us.adminUrl()))
                 .hasMessageContaining("can undo them");
 
-        spare.kill();
-        spare.loseDisk();
-        followGuide("Replace a lost node", spare);
-        spare.start(both);
-        awaitHealth(spare, "a node with its name is running in cluster " + production);
+        assertThatThrownBy(() -> shell("likewise cluster join " + production + " --yes --admin " + spare.adminUrl()))
+                .hasMessageContaining("while a node with its name is running");
 
         enough.set(true);
         long likes = traffic.get();
+        spare.kill();
         awaitHealthy(89, us, eu);
         for (NodeProcess node : both) {
             assertThat(admin(node, "members")).isEqualTo(members);
@@ -108,9 +110,11 @@ class OperatorMistakesTest {
                             () -> assertThat(client.count(node.url(), "busy")).contains(likes));
         }
 
-        spare.kill();
         eu.kill();
+        spare.loseDisk();
+        followGuide("Replace a lost node", spare);
         spare.start(both);
+        followAdvice(spare, "cluster join " + production);
         awaitCount(89, us, spare);
         assertThat(status(spare, "cluster_id")).isEqualTo(production);
     }
@@ -183,21 +187,16 @@ class OperatorMistakesTest {
     }
 
     @Test
-    void deadlockAfterRestoringAllNodesIsReportedAndResolved() throws Exception {
-        backUp(us, "us-1");
+    void deadlockOfJoiningNodesIsReportedAndResolved() throws Exception {
+        us.stop();
         tap("POST", eu, 100, 110);
-        backUp(eu, "eu-1");
-        for (NodeProcess node : both) {
-            node.kill();
-            node.loseDisk();
-            shell("likewise restore " + home.resolve(node.name()) + " --data " + node.data() + " --yes --join "
-                    + production);
-        }
+        eu.stop();
+        both.forEach(OperatorMistakesTest::giveUpStore);
         both.forEach(node -> node.start(both));
 
         both.forEach(node -> awaitHealth(node, "no node that it reaches has the data", "Data is at risk"));
         assertThatThrownBy(() -> retire(us, eu)).hasMessageContaining("is still joining");
-        String restore = advice(us, "--data " + us.data() + " --only-member");
+        String restore = advice(us, "--data " + us.data());
         us.stop();
         shell(restore + " --yes");
         us.start(both);
@@ -287,14 +286,27 @@ class OperatorMistakesTest {
         awaitCount(100, eu);
     }
 
+    /** Leaves a stopped node as it is right after it has given up its store for a donor's. */
+    private static void giveUpStore(NodeProcess node) {
+        ReplicaId self = DataDirectory.identity(node.data()).replica();
+        byte[] members =
+                Canonical.MEMBER_TABLE.encode(DataDirectory.members(node.data()).withRetired(self));
+        new DataFiles(node.data())
+                .write(
+                        "rebootstrapping",
+                        List.of(
+                                self.toString(),
+                                "retired",
+                                "JOIN",
+                                Base64.getEncoder().encodeToString(members)));
+    }
+
     /** Leaves a stopped node as it is right after it has given up a damaged store. */
     private void quarantineAsDamaged(NodeProcess node) throws Exception {
-        backUp(node, "now");
-        node.kill();
-        node.loseDisk();
-        shell("likewise restore " + home.resolve("now") + " --data " + node.data() + " --yes --join " + production);
+        node.stop();
+        giveUpStore(node);
         node.start(both);
-        advice(node, "--only-member");
+        advice(node, "likewise restore ");
         node.stop();
         Path store = node.data()
                 .resolve(new DataFiles(node.data()).oldestUnrecovered().orElseThrow());
@@ -330,19 +342,22 @@ class OperatorMistakesTest {
                 .findFirst()
                 .orElseThrow();
         shell(line.substring(line.indexOf("likewise restore "))
-                .replaceAll("[0-9a-f]{16}", production)
                 .replace("$BACKUP", home.resolve("monday").toString())
                 .replaceFirst("--data \\S+", "--data " + node.data()));
     }
 
     private String advice(NodeProcess node, String words) {
-        return await().ignoreExceptions()
+        JsonNode health = await().ignoreExceptions()
                 .until(
-                        () -> admin(node, "health").findValuesAsText("command").stream()
-                                .filter(command -> command.contains(words))
-                                .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
+                        () -> admin(node, "health"),
+                        found -> command(found, words).isPresent());
+        return command(health, words).orElseThrow();
+    }
+
+    private static Optional<String> command(JsonNode health, String words) {
+        return health.findValuesAsText("command").stream()
+                .filter(command -> command.contains(words))
+                .findFirst();
     }
 
     /** Runs a command from the node's health, and confirms it. */

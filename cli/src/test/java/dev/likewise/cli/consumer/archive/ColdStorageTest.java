@@ -388,12 +388,7 @@ class ColdStorageTest {
         Path disk = dir.resolve("new disk");
         if (isRestored) {
             CommandRun restore = CommandRun.withNodes(
-                    "restore",
-                    dir.resolve("backups/monday").toString(),
-                    "--data",
-                    disk.toString(),
-                    "--only-member",
-                    "--yes");
+                    "restore", dir.resolve("backups/monday").toString(), "--data", disk.toString(), "--yes");
             assertThat(restore.exitCode()).as(restore.toString()).isZero();
         }
 

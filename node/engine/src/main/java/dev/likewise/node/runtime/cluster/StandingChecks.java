@@ -116,7 +116,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                         Danger.SAFE,
                         "That cluster is not affected.",
                         "To replace that node, stop it and restart this one with another member as its --peer (add one"
-                                + " first if there is none). To test a backup, restore it with --only-member."
+                                + " first if there is none)."
                                 + " To add a node, use another name and an empty directory.",
                         List.of(),
                         "two-nodes-have-the-same-name"));
@@ -190,7 +190,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                             ? "Give it a running --peer that has the data."
                             : "Start " + awaited + ", or repair the network.")
                     + " If no active member has the data, waiting does not help: restore the newest quarantined store or backup"
-                    + " with --only-member, on one node only.";
+                    + " on one node only.";
         }
         List<Step> steps = new DataFiles(data)
                 .oldestUnrecovered()
@@ -218,7 +218,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         String restore = isDamaged(store)
                 ? "mkdir -m 700 " + quoted(data) + " && cp -a " + quoted(moved.resolve("db")) + " "
                         + quoted(moved.resolve("damaged")) + " " + quoted(data)
-                : Formats.program() + " restore " + quoted(moved) + " --data " + quoted(data) + " --only-member";
+                : Formats.program() + " restore " + quoted(moved) + " --data " + quoted(data);
         return machine.shell(
                 "only if no active member has the data, stop it and run this as its user:",
                 "mv " + quoted(data) + " " + quoted(aside) + " && " + restore);

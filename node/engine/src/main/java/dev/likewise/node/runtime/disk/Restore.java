@@ -10,7 +10,6 @@ import dev.likewise.node.runtime.disk.StoreBackups.BackupManifest;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.node.runtime.store.StoreRejectedException;
-import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,9 +25,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Restores a backup or a quarantined store into a data directory. The data either becomes a new cluster with
- * an identity of its own, or the node joins a given cluster and recovers the writes that exist only in the backup. An
- * older copy therefore never speaks for the cluster that it came from (ADR 0047). Blocks on disk I/O and throws
+ * Restores a backup or a quarantined store into a data directory. The data becomes a new cluster with an identity of
+ * its own, so an older copy never speaks for the cluster that it came from (ADR 0047). Blocks on disk I/O and throws
  * {@link DiskException}. Not thread-safe.
  *
  * <p>The file {@code restoring} exists from the first step to the last. It prevents nodes from starting in the
@@ -38,14 +36,8 @@ public final class Restore {
     private static final String DB = BackupFiles.DB;
     private static final String LOST_AND_FOUND = "lost+found";
     /** Left by an unfinished restore, or created by the file system. */
-    private static final Set<String> RESTORE_LEFTOVERS = DataFiles.withCopies(
-            "restoring",
-            DataFiles.DOWNLOAD,
-            DB,
-            Rebootstrap.FILE,
-            DataFiles.PREVIOUS_INCARNATIONS,
-            DataFiles.VISITOR_KEY,
-            LOST_AND_FOUND);
+    private static final Set<String> RESTORE_LEFTOVERS =
+            DataFiles.withCopies("restoring", DataFiles.DOWNLOAD, DB, DataFiles.VISITOR_KEY, LOST_AND_FOUND);
 
     /**
      * The source of a restore.
@@ -71,15 +63,13 @@ public final class Restore {
     public record Restored(String cluster, ReplicaId replica, Instant at, long bytes, ClusterId clusterId) {}
 
     /** The metadata next to a store. A quarantined store records its cluster only internally. */
-    private record Source(
-            ReplicaId replica, Optional<String> cluster, Optional<ClusterId> clusterId, Instant at, String reason) {}
+    private record Source(ReplicaId replica, Optional<String> cluster, Optional<ClusterId> clusterId, Instant at) {}
 
     /** The cluster according to the store itself, and the node's first member table. */
     record Adjusted(String cluster, MemberTable members) {}
 
     private final Path backup;
     private final DataFiles data;
-    private final Optional<ClusterId> join;
     private final Source source;
 
     /**
@@ -87,13 +77,11 @@ public final class Restore {
      *
      * @param backup a directory created by {@code likewise backup}, or a quarantined store
      * @param data the data directory, which must be empty or missing
-     * @param join the cluster to join; empty to start a new one
      * @throws DiskException if {@code backup} is not a backup or {@code data} is in use
      */
-    public Restore(Path backup, Path data, Optional<ClusterId> join) {
+    public Restore(Path backup, Path data) {
         this.backup = backup;
         this.data = new DataFiles(data);
-        this.join = join;
         this.source = source(backup);
         requireUnused(this.data);
     }
@@ -162,11 +150,7 @@ public final class Restore {
         try {
             return BackupManifest.read(backup)
                     .map(made -> new Source(
-                            made.replica(),
-                            Optional.of(made.cluster()),
-                            Optional.of(made.clusterId()),
-                            made.at(),
-                            "restored from a backup of " + made.at()))
+                            made.replica(), Optional.of(made.cluster()), Optional.of(made.clusterId()), made.at()))
                     .or(() -> quarantinedSource(backup))
                     .filter(any -> RocksNodeStore.exists(backup))
                     .orElseThrow(() -> {
@@ -196,12 +180,7 @@ public final class Restore {
     private static Optional<Source> quarantinedSource(Path dir) {
         return Rebootstrap.reason(dir).map(lines -> {
             Instant at = new DataFiles(dir).writtenAt(Rebootstrap.WHY);
-            return new Source(
-                    ReplicaId.parse(lines.get(0)),
-                    Optional.empty(),
-                    Optional.empty(),
-                    at,
-                    "restored after being quarantined at " + at);
+            return new Source(ReplicaId.parse(lines.get(0)), Optional.empty(), Optional.empty(), at);
         });
     }
 
@@ -290,8 +269,6 @@ public final class Restore {
     void clear() throws IOException {
         Trees.remove(data.dir().resolve(DB));
         data.delete(DataFiles.VISITOR_KEY);
-        data.delete(Rebootstrap.FILE);
-        data.delete(DataFiles.PREVIOUS_INCARNATIONS);
     }
 
     /** Step 2: copies the files, and verifies the copy. */
@@ -313,7 +290,7 @@ public final class Restore {
         }
     }
 
-    /** Step 3: checks that the store matches its metadata, and decides how the node starts. */
+    /** Step 3: checks that the store matches its metadata, and founds the cluster. */
     Adjusted adjust() {
         try (RocksNodeStore store = RocksNodeStore.open(data.dir(), StoreSettings.DEFAULT)) {
             StoreIdentity identity = store.identity();
@@ -326,7 +303,7 @@ public final class Restore {
                         "'" + backup + "' is an inconsistent backup, it holds a store of " + identity.replica()
                                 + " but is labeled as a backup of " + source.replica() + ": use another one");
             }
-            return new Adjusted(identity.cluster(), join.isPresent() ? prepareJoin(store, join.get()) : found(store));
+            return new Adjusted(identity.cluster(), found(store));
         } catch (StoreRejectedException e) {
             throw DiskException.rejected("the backup cannot be read: " + e.getMessage());
         } catch (StoreException e) {
@@ -341,13 +318,6 @@ public final class Restore {
         ReplicaId founder = Rebootstrap.successor(source.replica());
         MemberTable members = store.members().foundedBy(founder);
         store.reassignTo(founder, members);
-        return members;
-    }
-
-    private MemberTable prepareJoin(RocksNodeStore store, ClusterId cluster) {
-        MemberTable members = store.members().toJoin(cluster, source.replica());
-        data.markStartedEmpty();
-        Rebootstrap.begin(data, source.replica(), new Successor(source.reason(), members, Successor.Mode.JOIN));
         return members;
     }
 }

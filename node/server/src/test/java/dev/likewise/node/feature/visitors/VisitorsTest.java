@@ -40,7 +40,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -459,7 +458,7 @@ class VisitorsTest {
             blog.stop("us");
             Trees.remove(config.data());
 
-            new Restore(backup, config.data(), Optional.empty()).run();
+            new Restore(backup, config.data()).run();
             Node restored = blog.bootstrap(config);
 
             await().until(() -> restored.view().notReady().isEmpty());

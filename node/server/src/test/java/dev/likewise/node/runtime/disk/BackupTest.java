@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.common.Trees;
-import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.Node.StartException;
@@ -18,7 +18,9 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryState;
 import dev.likewise.node.runtime.disk.Restore.Restored;
+import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.security.CheckedText;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -26,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,11 +49,8 @@ class BackupTest {
         return dir.resolve(region);
     }
 
-    private Restore replacing(String backup, String region) {
-        return new Restore(
-                dir.resolve(backup),
-                data(region),
-                StoreBackups.BackupManifest.read(dir.resolve(backup)).map(StoreBackups.BackupManifest::clusterId));
+    private Restore restore(String backup, String region) {
+        return new Restore(dir.resolve(backup), data(region));
     }
 
     private static List<String> names(Path directory) throws IOException {
@@ -95,8 +93,10 @@ class BackupTest {
             likes(eu, 300, 320);
             cluster.stop("eu");
             Trees.remove(data("eu"));
-            Restored restored = replacing("backup", "eu").run();
+            Restored restored = restore("backup", "eu").run();
             Node again = cluster.start(cluster.config("eu"));
+            ReplicaId founder = again.view().self();
+            TestCluster.join(again, us);
 
             assertThat(backup.replica()).isEqualTo(old);
             assertThat(restored.replica()).isEqualTo(old);
@@ -108,13 +108,12 @@ class BackupTest {
             await().until(() -> again.writes().rejection().isEmpty());
             likes(again, 300, 330);
             awaitTotals(330, us, again, ap);
-            assertThat(us.view().members().isRetired(old)).isTrue();
+            await().until(() -> us.view().members().isRetired(old));
 
             await().until(() -> QuarantinedStore.all(data("eu")).get(0).recovery() == RecoveryState.DONE);
             QuarantinedStore quarantined = QuarantinedStore.all(data("eu")).get(0);
-            assertThat(quarantined.incarnation()).isEqualTo(old.incarnation());
-            assertThat(quarantined.replica()).contains(old);
-            assertThat(quarantined.reason()).isEqualTo("restored from a backup of " + backup.at());
+            assertThat(quarantined.incarnation()).isEqualTo(founder.incarnation());
+            assertThat(quarantined.replica()).contains(founder);
             QuarantinedStore.RecoveryReport report = quarantined.report().orElseThrow();
             assertThat(report.by()).isEqualTo(again.view().self().toString());
             assertThat(report.recovered()).isEqualTo(40);
@@ -151,7 +150,7 @@ class BackupTest {
             traffic.join();
             cluster.stop("us");
             Trees.remove(data("us"));
-            new Restore(dir.resolve("backup"), data("us"), Optional.empty()).run();
+            new Restore(dir.resolve("backup"), data("us")).run();
             Node again = cluster.start(cluster.config("us"));
 
             assertThat(failed).isFalse();
@@ -183,7 +182,7 @@ class BackupTest {
         }
         Trees.remove(data("us"));
         Trees.remove(data("eu"));
-        Restored restored = new Restore(dir.resolve("backup"), data("eu"), Optional.empty()).run();
+        Restored restored = new Restore(dir.resolve("backup"), data("eu")).run();
 
         try (TestCluster cluster = new TestCluster(dir)) {
             Node again = cluster.start(cluster.config("eu"));
@@ -205,7 +204,7 @@ class BackupTest {
     }
 
     /** Users 0 to 139 are in the backup of us, 0 to 99 and 120 to 179 in that of eu. */
-    private void backUpDuringAPartitionAndLoseAllDisks() throws Exception {
+    private void backUpDuringAPartition() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = bootstrapWithShortShutdown(cluster, "us");
             Node eu = bootstrapWithShortShutdown(cluster, "eu");
@@ -217,22 +216,21 @@ class BackupTest {
             backUp(us, "backup-us");
             backUp(eu, "backup-eu");
         }
-        Trees.remove(data("us"));
-        Trees.remove(data("eu"));
     }
 
     /** All disks are lost. The backups were made during a partition, so each has taps that the other lacks. */
     @Test
     void clusterIsRestoredFromItsRegionsBackups() throws Exception {
-        backUpDuringAPartitionAndLoseAllDisks();
-        ClusterId founded = new Restore(dir.resolve("backup-us"), data("us"), Optional.empty())
-                .run()
-                .clusterId();
-        new Restore(dir.resolve("backup-eu"), data("eu"), Optional.of(founded)).run();
+        backUpDuringAPartition();
+        Trees.remove(data("us"));
+        Trees.remove(data("eu"));
+        restore("backup-us", "us").run();
+        restore("backup-eu", "eu").run();
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.start(cluster.config("us"));
             awaitTotals(140, us);
             Node eu = cluster.start(cluster.config("eu"));
+            TestCluster.join(eu, us);
 
             awaitTotals(180, us, eu);
             cluster.awaitConverged();
@@ -242,18 +240,22 @@ class BackupTest {
         }
     }
 
-    /** If the others are gone but the operator has not said so, the node waits for them and accepts no taps. */
+    /** Leaves a node as if it had just given up its store for that of a member, which is then lost. */
+    private void giveUpStore(String region) {
+        ReplicaId self = DataDirectory.identity(data(region)).replica();
+        MemberTable members = DataDirectory.members(data(region)).withRetired(self);
+        Rebootstrap.begin(new DataFiles(data(region)), self, new Successor("retired", members, Successor.Mode.JOIN));
+    }
+
     @Test
-    void restoredNodeWaitsForPeersUnlessItIsTheOnlyMember() throws Exception {
+    void nodeWithoutADonorKeepsItsQuarantinedStore() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             cluster.bootstrap("us");
             Node eu = cluster.bootstrap("eu");
             likes(eu, 0, 50);
             cluster.awaitConverged();
-            backUp(eu, "backup");
         }
-        Trees.remove(data("eu"));
-        replacing("backup", "eu").run();
+        giveUpStore("eu");
         try (TestCluster cluster = new TestCluster(dir)) {
             Node again = cluster.start(cluster.config("eu"));
 
@@ -270,12 +272,12 @@ class BackupTest {
         }
     }
 
-    /** Both were restored as if the other still existed, so each has quarantined its store and waits for the other. */
+    /** Each has quarantined its store and waits for the other. */
     @Test
     void restoringAQuarantinedStoreResolvesMutualWaiting() throws Exception {
-        backUpDuringAPartitionAndLoseAllDisks();
-        replacing("backup-us", "us").run();
-        replacing("backup-eu", "eu").run();
+        backUpDuringAPartition();
+        giveUpStore("us");
+        giveUpStore("eu");
         try (TestCluster cluster = new TestCluster(dir)) {
             assertThat(cluster.start(cluster.config("us")).writes().rejection()).isPresent();
             assertThat(cluster.start(cluster.config("eu")).writes().rejection()).isPresent();
@@ -283,7 +285,7 @@ class BackupTest {
         QuarantinedStore quarantined = QuarantinedStore.all(data("us")).get(0);
         Path old = Files.move(data("us"), dir.resolve("old-us"));
         Path store = old.resolve("quarantined").resolve(quarantined.incarnation());
-        Restore.Restored restored = new Restore(store, data("us"), Optional.empty()).run();
+        Restore.Restored restored = new Restore(store, data("us")).run();
         assertThat(quarantined.replica())
                 .hasValueSatisfying(replica -> assertThat(replica.toString())
                         .isEqualTo(restored.replica().toString()));
@@ -292,11 +294,7 @@ class BackupTest {
             awaitTotals(140, us);
             Node eu = cluster.start(cluster.config("eu"));
 
-            await().until(() -> !eu.view().standing().conflicts().isEmpty());
-            eu.retirements()
-                    .join(restored.clusterId(), false, false)
-                    .toCompletableFuture()
-                    .get();
+            TestCluster.join(eu, us);
             awaitTotals(180, us, eu);
             cluster.awaitConverged();
         }
@@ -319,7 +317,7 @@ class BackupTest {
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("run 'likewise restore' again");
 
-            new Restore(dir.resolve("backup"), data("us"), Optional.empty()).run();
+            new Restore(dir.resolve("backup"), data("us")).run();
             assertThat(names(data("us"))).containsExactly("db");
             Node again = cluster.start(config);
             assertThat(again.view().self()).isNotEqualTo(old);
@@ -329,7 +327,7 @@ class BackupTest {
 
     private void crashAfter(int steps) throws IOException {
         Files.createDirectories(data("us"));
-        Restore restore = replacing("backup", "us");
+        Restore restore = restore("backup", "us");
         Files.createFile(data("us").resolve("restoring"));
         if (steps > 0) {
             restore.copy();
@@ -355,20 +353,20 @@ class BackupTest {
             Path full = Files.createDirectories(dir.resolve("full"));
             Files.writeString(full.resolve("letters"), "");
 
-            assertThatThrownBy(() -> new Restore(backup, data("us"), Optional.empty()).run())
+            assertThatThrownBy(() -> new Restore(backup, data("us")).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("holds a node's store: stop that node if it runs");
-            assertThatThrownBy(() -> new Restore(backup, full, Optional.empty()).run())
+            assertThatThrownBy(() -> new Restore(backup, full).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not empty, it holds 'letters': specify an empty directory");
-            assertThatThrownBy(() -> new Restore(data("us"), dir.resolve("new"), Optional.empty()).run())
+            assertThatThrownBy(() -> new Restore(data("us"), dir.resolve("new")).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not a backup (it has no file 'backup')");
-            assertThatThrownBy(() -> new Restore(dir.resolve("nowhere"), dir.resolve("new"), Optional.empty()).run())
+            assertThatThrownBy(() -> new Restore(dir.resolve("nowhere"), dir.resolve("new")).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not a backup (there is no such directory)");
             Files.write(backup.resolve("backup"), CheckedText.encode(List.of("likewise backup 2")));
-            assertThatThrownBy(() -> new Restore(backup, dir.resolve("new"), Optional.empty()).run())
+            assertThatThrownBy(() -> new Restore(backup, dir.resolve("new")).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("another version wrote it");
             assertThat(dir.resolve("new")).doesNotExist();
@@ -390,12 +388,12 @@ class BackupTest {
                             data.resolve("restoring"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     var lock = channel.lock()) {
                 assertThat(lock.isValid()).isTrue();
-                assertThatThrownBy(() -> new Restore(backup, data, Optional.empty()).run())
+                assertThatThrownBy(() -> new Restore(backup, data).run())
                         .isInstanceOf(DiskException.class)
                         .hasMessageContaining("is in use by another restore");
                 assertThat(names(data)).containsExactly("restoring");
             }
-            new Restore(backup, data, Optional.empty()).run();
+            new Restore(backup, data).run();
             assertThat(names(data)).containsExactly("db");
         }
     }
@@ -425,7 +423,7 @@ class BackupTest {
             Files.createDirectories(Restore.downloadDirectory(data("eu")).resolve("db"));
 
             assertThatThrownBy(() -> cluster.bootstrap("eu")).hasMessageContaining("holds an unfinished restore");
-            new Restore(dir.resolve("monday"), data("eu"), Optional.empty()).run();
+            new Restore(dir.resolve("monday"), data("eu")).run();
             assertThat(names(data("eu"))).containsExactly("db");
         }
     }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +58,7 @@ class CrossFileSystemBackupTest {
             run("mount", "-o", "remount,ro", disk.toString());
             assertThat(BackupFiles.verify(disk)).isEmpty();
             run("env", "--chdir=" + disk, "sha256sum", "--check", "--strict", "--quiet", "SHA256SUMS");
-            new Restore(disk, dir.resolve("us"), Optional.empty()).run();
+            new Restore(disk, dir.resolve("us")).run();
 
             assertThat(count(cluster.start(cluster.config("us")), "p")).isEqualTo(2);
         }
@@ -73,16 +72,16 @@ class CrossFileSystemBackupTest {
             TestCluster.backUp(us, dir.resolve("backup"));
             Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_KIB - 40) << 10]);
             Path data = disk.resolve("data");
-            assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data, Optional.empty()).run())
+            assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessage("'" + data
                             + "' cannot be written (no space left on device): check the disk, then restore again");
             Files.delete(filler);
             // The files fit now, but the write-ahead log that records the new cluster does not.
-            assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data, Optional.empty()).run())
+            assertThatThrownBy(() -> new Restore(dir.resolve("backup"), data).run())
                     .hasMessageEndingWith("(no space left on device): check the disk, then restore again");
             run("mount", "-o", "remount,size=128m", disk.toString());
-            new Restore(dir.resolve("backup"), data, Optional.empty()).run();
+            new Restore(dir.resolve("backup"), data).run();
 
             assertThat(data.resolve("db/CURRENT")).exists();
             assertThat(data.resolve("restoring")).doesNotExist();

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,14 +79,14 @@ class DamagedBackupTest {
                     .singleElement()
                     .asString()
                     .startsWith(copy.resolve(name) + " ");
-            assertThatThrownBy(() -> new Restore(copy, data, Optional.empty()).run(), "%s", what)
+            assertThatThrownBy(() -> new Restore(copy, data).run(), "%s", what)
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is damaged (" + copy.resolve(name));
             assertThat(data.resolve("db")).as(what).doesNotExist();
             assertThat(FileDamage.digests(copy)).as(what).isEqualTo(damaged);
         }
         assertThatThrownBy(() -> cluster.bootstrap("us")).hasMessageContaining("run 'likewise restore' again");
-        new Restore(backup, data, Optional.empty()).run();
+        new Restore(backup, data).run();
         TestCluster.awaitTotals(200, cluster.start(cluster.config("us")));
     }
 
@@ -124,7 +123,7 @@ class DamagedBackupTest {
         Files.writeString(backup.resolve("notes.txt"), "before the upgrade");
         Files.writeString(backup.resolve("db/.DS_Store"), "icons");
         assertThat(BackupFiles.verify(backup)).isEmpty();
-        new Restore(backup, dir.resolve("again"), Optional.empty()).run();
+        new Restore(backup, dir.resolve("again")).run();
         assertThat(dir.resolve("again/db/.DS_Store"))
                 .as("only verified files are restored")
                 .doesNotExist();
@@ -135,7 +134,7 @@ class DamagedBackupTest {
         cluster.stop("us");
         Trees.remove(dir.resolve("us"));
         Files.delete(backup.resolve("db/CURRENT"));
-        assertThatThrownBy(() -> new Restore(backup, dir.resolve("rejected"), Optional.empty()).run())
+        assertThatThrownBy(() -> new Restore(backup, dir.resolve("rejected")).run())
                 .hasMessageContaining("copy its 'db' into a new data directory, start the node there");
 
         FileDamage.copy(backup.resolve("db"), dir.resolve("us/db"));

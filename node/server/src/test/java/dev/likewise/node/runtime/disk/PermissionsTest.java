@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,14 +48,10 @@ class PermissionsTest {
             assertPrivate(data);
 
             Trees.remove(data);
-            new Restore(
-                            dir.resolve("backup"),
-                            data,
-                            Optional.of(us.view().members().cluster()))
-                    .run();
+            new Restore(dir.resolve("backup"), data).run();
             assertPrivate(data);
 
-            cluster.start(cluster.config("us"));
+            TestCluster.join(cluster.start(cluster.config("us")), cluster.get("eu"));
             await().until(() -> QuarantinedStore.all(data).get(0).recovery() == QuarantinedStore.RecoveryState.DONE);
         }
         assertPrivate(data);

@@ -3204,43 +3204,6 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
-  /v1/admin/accept-loss:
-    post:
-      operationId: acceptLoss
-      tags: ["Admin: cluster"]
-      security:
-        - {}
-        - adminToken: [admin]
-      summary: Continue with what a damaged node can read
-      description: >-
-        The node quarantines its damaged store and recovers the readable writes into a cluster with a new id. The
-        response is 409 if the store is not damaged or a member can rebuild it. Unless `force` is set, it is also 409
-        while a member is unreachable or another node already continues with the data.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              $ref: "#/components/schemas/LossRequest"
-      responses:
-        "202":
-          description: The node restarts, and becomes ready once it has recovered the readable writes.
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/LossAccepted"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "409":
-          $ref: "#/components/responses/Problem"
-        "415":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
   /v1/admin/split:
     get:
       operationId: getSplit
@@ -6710,24 +6673,6 @@ components:
         donor:
           type: string
           description: The replica from which the node copies the data.
-    LossRequest:
-      type: object
-      additionalProperties: false
-      properties:
-        force:
-          type: boolean
-          description: Proceed even if another node may have a better copy.
-        dry_run:
-          type: boolean
-          description: Only check the request.
-    LossAccepted:
-      type: object
-      additionalProperties: false
-      required: [previous_cluster_id]
-      properties:
-        previous_cluster_id:
-          type: string
-          description: The id of the cluster that the node leaves.
     Retirement:
       type: object
       required: [replica]

@@ -15,11 +15,11 @@ import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.command.ExportCommand;
 import dev.likewise.cli.command.FaultCommand;
 import dev.likewise.cli.command.ImportCommand;
+import dev.likewise.cli.command.JoinCommand;
 import dev.likewise.cli.command.LikedCommand;
 import dev.likewise.cli.command.ListCommand;
 import dev.likewise.cli.command.MembersCommand;
 import dev.likewise.cli.command.PeersCommand;
-import dev.likewise.cli.command.RebootstrapCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.SplitCommand;
 import dev.likewise.cli.command.StatusCommand;
@@ -135,9 +135,7 @@ public final class Likewise extends CommandGroup {
         sections.put(
                 "Cluster",
                 List.of(
-                        command(
-                                cluster(),
-                                "Manage the replicas: members, peers, retire, join, accept-loss, audit, wait"),
+                        command(cluster(), "Manage the replicas: members, peers, retire, join, audit, wait"),
                         command(cells(), "Manage the cells: list, split, status, abort, recover, urls")));
         sections.put("Test", testCommands());
         sections.put(
@@ -156,9 +154,7 @@ public final class Likewise extends CommandGroup {
                 .addSubcommand(command(new MembersCommand(), "List the current and former cluster members"))
                 .addSubcommand(command(new PeersCommand(), "Show a node's links and replication lag"))
                 .addSubcommand(command(new RetireCommand(), "Remove a replica permanently"))
-                .addSubcommand(command(new RebootstrapCommand.Join(), "Merge a node into another cluster"))
-                .addSubcommand(
-                        command(new RebootstrapCommand.AcceptLoss(), "Continue with what a damaged node can read"))
+                .addSubcommand(command(new JoinCommand(), "Merge a node into another cluster"))
                 .addSubcommand(command(new AuditCommand(), "Verify stored data, or confirm an erasure"))
                 .addSubcommand(command(new WaitCommand(), "Wait until nodes have converged"));
     }

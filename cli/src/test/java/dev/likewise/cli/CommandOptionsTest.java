@@ -65,7 +65,6 @@ class CommandOptionsTest {
             new Use("cells status", ADMIN, ""),
             new Use("cells abort", ADMIN, ""),
             new Use("cells recover", ADMIN, ""),
-            new Use("cluster accept-loss", ADMIN, ""),
             new Use("cluster join", ADMIN, "5f0c2a9e41d7b863"),
             new Use("cluster retire", ADMIN, "eu/eu-1/0a"),
             new Use("erase", ADMIN + " --user", "--user u"),

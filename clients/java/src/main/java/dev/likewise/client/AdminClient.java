@@ -207,17 +207,6 @@ public final class AdminClient implements AutoCloseable {
                 json -> json.required("donor").asText());
     }
 
-    /**
-     * Lets a damaged node found a new cluster, and returns the id of the one that it leaves.
-     *
-     * @param force whether to proceed although another node may have a better copy
-     */
-    public NodeResponse<String> acceptLoss(boolean force, boolean dryRun) {
-        return port.call(
-                post("accept-loss", Map.of("force", force, "dry_run", dryRun)),
-                json -> json.required("previous_cluster_id").asText());
-    }
-
     /** Permanently removes another member, given as its {@link Member#replica}, from the cluster. */
     public NodeResponse<Retirement> retire(String replica) {
         return port.call(post("retire", Map.of("replica", replica)), Retirement.class);

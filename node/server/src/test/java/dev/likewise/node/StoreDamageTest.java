@@ -12,7 +12,9 @@ import dev.likewise.node.api.AuditReport.AuditState;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.runtime.disk.Loss;
 import dev.likewise.node.runtime.disk.QuarantinedStore;
+import dev.likewise.node.runtime.disk.Restore;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -129,7 +132,7 @@ class StoreDamageTest {
     @ParameterizedTest
     @CsvSource({"registers log, 0", "elements log, 0", "counters log, 0", "registers, 0", "registers elements log, 2999"
     })
-    void acceptedLossKeepsTheLikesOfAnyIntactFileAndCountsTheOthers(String families, int lost) throws Exception {
+    void restoreKeepsTheLikesOfAnyIntactFileAndCountsTheOthers(String families, int lost) throws Exception {
         likes(cluster.bootstrap("us"), 0, 3_000);
         TestCluster.tap(cluster.get("us"), "p0", "u0", false).get();
         cluster.stop("us");
@@ -139,14 +142,17 @@ class StoreDamageTest {
             }
         }
 
+        Loss loss = new Restore(dir.resolve("us"), dir.resolve("us"))
+                .run(Optional.empty(), any -> true)
+                .orElseThrow()
+                .loss();
         Node us = cluster.start(cluster.config("us"));
-        us.retirements().acceptLoss(false, false).toCompletableFuture().get();
 
-        String detail = awaitAlert(us, INCOMPLETE).detail();
         assertThat(TestCluster.total(us)).isEqualTo(2_999 - lost);
-        assertThat(detail)
-                .startsWith(lost == 0 ? "Skipped" : "About 2999 likes")
-                .contains("damaged files: 1,");
+        assertThat(loss.counted()).isEqualTo(lost == 0 ? Map.of() : Map.of("likes", (long) lost));
+        assertThat(awaitAlert(us, lost == 0 ? "LikewiseStoreRebuilt" : INCOMPLETE)
+                        .detail())
+                .contains(lost == 0 ? "" : "About 2999");
     }
 
     @Test

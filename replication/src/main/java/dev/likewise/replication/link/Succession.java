@@ -209,7 +209,7 @@ final class Succession {
 
     private static String howToKeep(Party own, Party donor) {
         if (own.isDamaged()) {
-            return "Run 'likewise cluster accept-loss --force'";
+            return "Restore its data directory";
         }
         if (!own.isComplete()) {
             return "Restore its quarantined store";

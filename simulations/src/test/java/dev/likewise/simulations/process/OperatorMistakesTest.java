@@ -196,32 +196,27 @@ class OperatorMistakesTest {
 
         both.forEach(node -> awaitHealth(node, "no node that it reaches has the data", "Data is at risk"));
         assertThatThrownBy(() -> retire(us, eu)).hasMessageContaining("is still joining");
-        String restore = advice(us, "--data " + us.data());
-        us.stop();
-        shell(restore + " --yes");
-        us.start(both);
+        restoreAsAdvised(us);
         followAdvice(eu, "cluster join");
 
         awaitHealthy(110, us, eu);
     }
 
     @Test
-    void twoDamagedMembersAcceptTheLossOnceAndMerge() throws Exception {
-        assertThatThrownBy(() -> acceptLoss(us)).hasMessageContaining("no loss to accept");
+    void oneOfTwoDamagedMembersIsRestoredAndTheOtherJoins() throws Exception {
         us.stop();
         tap("POST", eu, 100, 110);
         eu.stop();
         NodeProcess.corruptTable(us.data(), new SplittableRandom(1));
         NodeProcess.corruptTable(eu.data(), new SplittableRandom(2));
         us.start(both);
-        awaitHealth(us, "LikewiseStoreDamaged", "Start eu/eu-1");
-        assertThatThrownBy(() -> acceptLoss(us)).hasMessageContaining("has not heard from eu/eu-1");
+        awaitHealth(us, "LikewiseStoreDamaged", "Start eu/eu-1", "only if the disk of eu/eu-1 is permanently lost");
 
         eu.start(both);
         both.forEach(node -> awaitHealth(node, "No member has an intact copy", ".sst"));
-        followAdvice(us, "accept-loss --admin");
+        restoreAsAdvised(us);
         String join = advice(eu, "cluster join");
-        assertThatThrownBy(() -> acceptLoss(eu)).hasMessageContaining("cluster join " + status(us, "cluster_id"));
+        assertThat(admin(eu, "health").findValuesAsText("command")).noneMatch(command -> command.contains(" restore "));
         awaitHealth(us, "eu/eu-1 has a damaged store");
         shell(join + " --yes");
 
@@ -241,7 +236,7 @@ class OperatorMistakesTest {
         NodeProcess.corruptTable(us.data(), new SplittableRandom(2));
         us.start(both);
         awaitHealth(us, "No other member has a copy");
-        followAdvice(us, "accept-loss");
+        restoreAsAdvised(us);
         awaitHealth(us, "LikewiseStoreRebuilt");
         awaitCount(99, us);
 
@@ -249,7 +244,7 @@ class OperatorMistakesTest {
         awaitHealth(eu, "LikewiseClusterConflict");
         shell("likewise cluster join " + status(us, "cluster_id") + " --yes --admin " + eu.adminUrl());
 
-        advice(eu, " import ");
+        await().untilAsserted(() -> assertThat(eu.output()).contains("0 superseded, 1 withheld, 0 deltas"));
         awaitCount(99, us, eu);
     }
 
@@ -264,7 +259,7 @@ class OperatorMistakesTest {
         eu.start(both);
 
         awaitHealth(eu, "The store of us/us-1 is damaged");
-        followAdvice(us, "accept-loss --admin");
+        restoreAsAdvised(us);
         followAdvice(eu, "cluster join");
 
         awaitCount(110, us, eu);
@@ -276,11 +271,7 @@ class OperatorMistakesTest {
         quarantineAsDamaged(eu);
         eu.start(both);
 
-        String putBack = advice(eu, "cp -a");
-        eu.stop();
-        shell(putBack);
-        eu.start(both);
-        followAdvice(eu, "accept-loss --force");
+        restoreAsAdvised(eu);
 
         awaitHealth(eu, "LikewiseStoreRebuilt");
         awaitCount(100, eu);
@@ -313,8 +304,11 @@ class OperatorMistakesTest {
         Files.writeString(store.resolve("damaged"), NodeProcess.corruptTable(store, new SplittableRandom(1)));
     }
 
-    private static void acceptLoss(NodeProcess node) throws IOException {
-        shell("likewise cluster accept-loss --yes --admin " + node.adminUrl());
+    private void restoreAsAdvised(NodeProcess node) throws Exception {
+        String restore = advice(node, " restore " + node.data());
+        node.stop();
+        shell(restore + " --yes");
+        node.start(both);
     }
 
     private NodeProcess node(String machine, String region, String name) throws IOException {
@@ -354,7 +348,7 @@ class OperatorMistakesTest {
         return command(health, words).orElseThrow();
     }
 
-    private static Optional<String> command(JsonNode health, String words) {
+    static Optional<String> command(JsonNode health, String words) {
         return health.findValuesAsText("command").stream()
                 .filter(command -> command.contains(words))
                 .findFirst();
@@ -365,7 +359,7 @@ class OperatorMistakesTest {
         shell(advice(node, words) + " --yes");
     }
 
-    private static void shell(String line) throws IOException {
+    static void shell(String line) throws IOException {
         Command.run(
                 "sh",
                 "-c",

@@ -32,15 +32,6 @@ public interface Retirements {
     CompletionStage<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun);
 
     /**
-     * Founds a new cluster on what is readable in this node's damaged store.
-     *
-     * @param force whether to proceed although another node may have a better copy
-     * @param dryRun whether to only check the request
-     * @return the cluster that the node leaves, or a {@link ServiceException} that names the remedy
-     */
-    CompletionStage<ClusterId> acceptLoss(boolean force, boolean dryRun);
-
-    /**
      * A retirement that is durable on this node: the response of {@code POST /v1/admin/retire}.
      *
      * @param knownBy the other members that have confirmed it

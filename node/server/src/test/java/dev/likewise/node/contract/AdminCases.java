@@ -123,14 +123,7 @@ final class AdminCases {
                 .sendingJson("{\"replica\":\"eu/eu-1/0bb\"}");
         ApiCase join = ApiCase.of("a join", "POST", "/v1/admin/join", "/v1/admin/join")
                 .sendingJson("{\"cluster_id\":\"5f0c2a9e41d7b863\",\"force\":true,\"dry_run\":true}");
-        ApiCase loss = ApiCase.of("an accepted loss", "POST", "/v1/admin/accept-loss", "/v1/admin/accept-loss")
-                .sendingJson("{\"force\":true,\"dry_run\":true}");
         return List.of(
-                loss.gives(202),
-                loss.named("an avoidable loss").sendingJson("{}").rejected(409, "conflict"),
-                loss.named("a loss during a shutdown")
-                        .after(running -> running.retirements.failure = "the node is shutting down")
-                        .rejected(503, "not-writable"),
                 join.gives(202),
                 join.named("a join of an unknown cluster")
                         .sendingJson("{\"cluster_id\":\"0000000000000000\"}")

@@ -27,21 +27,12 @@ public final class FakeRetirements implements Retirements {
     }
 
     @Override
-    public CompletableFuture<ClusterId> acceptLoss(boolean force, boolean dryRun) {
-        return respond(force || dryRun, new ClusterId(1));
-    }
-
-    @Override
     public CompletableFuture<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun) {
-        return respond(!cluster.isNone(), ReplicaId.parse("us/n1/a"));
-    }
-
-    private <T> CompletableFuture<T> respond(boolean isAllowed, T result) {
-        if (!isAllowed) {
+        if (cluster.isNone()) {
             return CompletableFuture.failedFuture(new ServiceException(ErrorCode.CONFLICT, "rejected"));
         }
         return failure == null
-                ? CompletableFuture.completedFuture(result)
+                ? CompletableFuture.completedFuture(ReplicaId.parse("us/n1/a"))
                 : CompletableFuture.failedFuture(new IllegalStateException(failure));
     }
 }

@@ -7,7 +7,6 @@ import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.Lifecycle;
 import dev.likewise.node.runtime.engine.Lifecycle.Fault;
 import dev.likewise.node.telemetry.Alert;
-import dev.likewise.node.telemetry.Formats;
 import dev.likewise.node.telemetry.Health.Danger;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Health.Step;
@@ -65,11 +64,6 @@ public record MembershipMonitor(Engine engine, ActiveStore store, Replicator rep
                 harmless(waiting)
                         .withAdvice("Waiting helps only while it has a link to a node that is ready."
                                 + " Otherwise follow the runbook.");
-            case RESTORING -> {
-                String salvage = Formats.program() + " salvage --data " + check.data();
-                yield issue(check, reason, check.machine().shell("check the recovery:", salvage))
-                        .withAdvice("It becomes ready once all readable writes are recovered.");
-            }
             // A worker has stopped.
             case SERVING -> ofFault(check, Fault.BROKEN, reason);
             case LEAVING, DRAINING, STOPPED -> waiting.withAdvice("Start it again once it has stopped.");

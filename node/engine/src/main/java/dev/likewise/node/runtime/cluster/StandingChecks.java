@@ -146,33 +146,38 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         } else if (canJoin()) {
             advice =
                     "If the node that it has met continues with its data, join that node, which adds the writes that are"
-                            + " readable here. Otherwise run 'likewise cluster accept-loss --dry-run'.";
+                            + " readable here. Otherwise restore its data directory, as the runbook shows.";
         } else if (!awaited.isEmpty()) {
             advice = "Start " + awaited + ", or repair the network. It then rebuilds itself from an intact member.";
-            steps = acceptLoss("only if the disk of " + awaited + " is permanently lost", " --force");
+            steps = restoreSteps("only if the disk of " + awaited + " is permanently lost");
         } else if (!standing.damaged().isEmpty()) {
-            advice = "No member has an intact copy. Accept the loss on one node only, and then join it from the others,"
-                    + " which adds what they can read.";
-            steps = acceptLoss("unless another node has done so", "");
+            advice = "No member has an intact copy. Restore one node only, and then join it from the others. With"
+                    + " --dry-run, the restore shows which would lose least.";
+            steps = restoreSteps("unless another node has been restored");
         } else {
-            advice = "No other member has a copy. Accept the loss of the unreadable writes. The node keeps the damaged"
-                    + " files and reports how much is missing, which you can then take from a backup.";
-            steps = acceptLoss("unless you can repair the file", "");
+            advice =
+                    "No other member has a copy. Restore its data directory, which keeps the damaged files. If anything"
+                            + " is lost, the restore counts it, stops, and shows how to fill it from a backup.";
+            steps = restoreSteps("unless you can repair the file");
         }
         return Alert.STORE_DAMAGED
                 .issue(List.of(machine.node()), reason, steps, machine.node())
                 .withAdvice(advice);
     }
 
-    private List<Step> acceptLoss(String condition, String options) {
-        Step accept = machine.likewise(
-                condition + ", continue with the readable data (this cannot be undone):",
-                "cluster accept-loss" + options);
+    /** Restores the node's last complete store in place, if it has one. */
+    private List<Step> restoreSteps(String condition) {
+        DataFiles files = new DataFiles(data);
+        Optional<Path> store = files.isJoining() ? files.oldestUnrecovered().map(data::resolve) : Optional.of(data);
+        if (store.isEmpty()) {
+            return List.of();
+        }
+        Step restore = machine.shell(
+                condition + ", stop it and run this as its user:",
+                Formats.program() + " restore " + quoted(store.get()) + " --data " + quoted(data));
         return members.cell().isNone()
-                ? List.of(accept)
-                : List.of(
-                        accept,
-                        machine.likewise("once it has recovered the data, let the gateways use it:", "cells recover"));
+                ? List.of(restore, machine.start())
+                : List.of(restore, machine.start(), machine.likewise("let the gateways use it:", "cells recover"));
     }
 
     private HealthIssue noDonor(String awaited) {
@@ -195,7 +200,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         List<Step> steps = new DataFiles(data)
                 .oldestUnrecovered()
                 .filter(store -> !canJoin() && (standing.damaged().isEmpty() || !isDamaged(store)))
-                .map(store -> List.of(restoreStep(store), machine.start()))
+                .map(store -> restoreSteps("only if no active member has the data"))
                 .orElse(List.of());
         return notWritable(
                 "is joining, but no node that it reaches has the data",
@@ -209,19 +214,6 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
 
     private boolean isDamaged(Path store) {
         return new DataFiles(data).damagedStores().contains(store.getFileName().toString());
-    }
-
-    /** A damaged store cannot be restored, so the node runs on it again, and then advises accepting the loss. */
-    private Step restoreStep(Path store) {
-        Path aside = Path.of(data + "." + store.getFileName());
-        Path moved = aside.resolve(store);
-        String restore = isDamaged(store)
-                ? "mkdir -m 700 " + quoted(data) + " && cp -a " + quoted(moved.resolve("db")) + " "
-                        + quoted(moved.resolve("damaged")) + " " + quoted(data)
-                : Formats.program() + " restore " + quoted(moved) + " --data " + quoted(data);
-        return machine.shell(
-                "only if no active member has the data, stop it and run this as its user:",
-                "mv " + quoted(data) + " " + quoted(aside) + " && " + restore);
     }
 
     private HealthIssue notWritable(

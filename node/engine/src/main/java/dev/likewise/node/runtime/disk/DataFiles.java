@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ import java.util.stream.Stream;
  *   <li>{@code backed-up}: the time of the latest backup, or since which the first is expected
  *   <li>{@code scrubbed}: which erased IDs have been removed from the store's files
  *   <li>{@code backup-failed}, {@code scrub-failed}: see {@link LastFailure}
- *   <li>{@code restoring}, {@code restoring.download}: a restore is in progress, see {@link Restore}
+ *   <li>{@code restoring}, {@code restoring.download}, {@code restoring.new}: a restore is in progress, see {@link Restore}
  * </ul>
  */
 public final class DataFiles {
@@ -101,6 +102,29 @@ public final class DataFiles {
         return name;
     }
 
+    /**
+     * Durably moves the store into quarantine, with its record of damage.
+     *
+     * @param why its replica and the reason
+     */
+    void quarantine(String name, List<String> why) {
+        DataFiles quarantined = new DataFiles(quarantineDir(name));
+        get(() -> {
+            PrivateFiles.createDirectories(quarantined.dir);
+            quarantined.write(Rebootstrap.WHY, why);
+            read(DAMAGED).ifPresent(damage -> quarantined.write(DAMAGED, damage));
+            return Files.move(dir.resolve("db"), quarantined.dir.resolve("db"), StandardCopyOption.ATOMIC_MOVE);
+        });
+        quarantined.sync();
+        sync();
+    }
+
+    /** Deletes the markers that describe a store which has been replaced. */
+    void forgetStore() {
+        List.of(DAMAGED, JOINING, PREVIOUS_INCARNATIONS, Rebootstrap.FILE, "scrubbed")
+                .forEach(this::delete);
+    }
+
     /** Returns the names of the quarantined stores that were damaged. */
     public List<String> damagedStores() {
         return Stream.ofNullable(quarantineRoot().toFile().list())
@@ -144,7 +168,7 @@ public final class DataFiles {
         return Files.exists(restoring()) || Files.exists(download());
     }
 
-    boolean isJoining() {
+    public boolean isJoining() {
         return exists(JOINING);
     }
 

@@ -197,11 +197,11 @@ public final class DataHome {
 
     private RocksNodeStore openOrStandIn() throws IOException {
         if (RocksNodeStore.exists(standIn())) {
-            requireUnused();
+            requireUnused(config.data());
             Trees.remove(standIn());
         }
         if (Rebootstrap.inProgress(files).isPresent()) {
-            requireUnused();
+            requireUnused(config.data());
         }
         try {
             rebootstrap.finish();
@@ -244,7 +244,7 @@ public final class DataHome {
 
     private RocksNodeStore openStandIn(String damage) throws IOException {
         // The files of a running node change, which can look like damage.
-        requireUnused();
+        requireUnused(config.data());
         RocksNodeStore.create(standIn(), identityOfDamagedStore(damage), DataDirectory.members(config.data()), options)
                 .close();
         onStandIn = true;
@@ -270,8 +270,9 @@ public final class DataHome {
         return identity;
     }
 
-    private void requireUnused() throws IOException {
-        for (Path dir : List.of(config.data(), standIn())) {
+    /** Throws {@link DiskException} if a node is running in a data directory. */
+    static void requireUnused(Path data) throws IOException {
+        for (Path dir : List.of(data, data.resolve("stand-in"))) {
             if (FileLocks.isLocked(dir.resolve("db").resolve("LOCK"))) {
                 throw DiskException.rejected("data: " + dir.resolve("db")
                         + " is in use by another process: stop it, or use another data directory");

@@ -53,7 +53,7 @@ public record QuarantinedStore(
      * @param unreplicated those of the withheld writes that the cluster never received, and that can be imported
      * @param unverifiedDeltas deltas that could not be compared, so writes in them may be lost
      * @param skipped rows and files that were not recovered, because they are unreadable or belong to another cell
-     * @param lost after an accepted loss, the likes and named relations of which only the count was readable
+     * @param lost the writes that the restore of this store could only count
      */
     public record RecoveryReport(
             Path file,

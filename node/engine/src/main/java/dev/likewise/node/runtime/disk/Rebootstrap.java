@@ -1,6 +1,5 @@
 package dev.likewise.node.runtime.disk;
 
-import dev.likewise.common.PrivateFiles;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -10,11 +9,7 @@ import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreIdentity;
 import dev.likewise.replication.link.LinkDriver.Successor;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
@@ -26,8 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces a replica whose disk can no longer be trusted: the node continues as a new replica, and the old one is
  * retired. The old store is quarantined and the node joins with an empty one; {@link WriteRecovery} later recovers the
- * writes that exist only in the old store. If the store is the last copy, the new replica keeps it. If it is the
- * last copy but damaged, an operator can let the node found a new cluster with the writes that are recovered from it.
+ * writes that exist only in the old store. If the store is the last copy, the new replica keeps it.
  *
  * <p>The file {@code rebootstrapping} holds the old replica, its {@link Successor} and the name of the quarantined
  * store. It is written before the first step and deleted after the last. Every step is idempotent, so a crash in between
@@ -160,35 +154,17 @@ final class Rebootstrap {
         files.write(
                 FILE,
                 Stream.concat(intent.stream().limit(NAME_LINE), Stream.of(name)).toList());
-        Path quarantined = files.quarantineDir(name);
-        try {
-            PrivateFiles.createDirectories(quarantined);
-            new DataFiles(quarantined).write(WHY, intent.subList(0, 2));
-            files.read(DataFiles.DAMAGED)
-                    .ifPresent(damage -> new DataFiles(quarantined).write(DataFiles.DAMAGED, damage));
-            Files.move(files.dir().resolve("db"), quarantined.resolve("db"), StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        new DataFiles(quarantined).sync();
-        files.sync();
+        files.quarantine(name, intent.subList(0, 2));
     }
 
     private void createEmptyStore(ReplicaId old, String quarantined, List<String> intent) {
         StoreIdentity identity = DataDirectory.identity(files.quarantineDir(quarantined));
         ReplicaId next = successor(old);
         MemberTable members = membersOf(intent);
-        if (modeOf(intent) == Successor.Mode.FOUND) {
-            members = members.foundedBy(next);
-            files.markJoined();
-        } else {
-            if (!DataDirectory.members(files.quarantineDir(quarantined))
-                    .cluster()
-                    .equals(members.cluster())) {
-                files.markStartedEmpty();
-            }
-            files.markJoining();
+        if (!DataDirectory.members(files.quarantineDir(quarantined)).cluster().equals(members.cluster())) {
+            files.markStartedEmpty();
         }
+        files.markJoining();
         files.delete(DataFiles.DAMAGED);
         files.markUnrecovered(quarantined);
         StoreIdentity renewed = new StoreIdentity(identity.cluster(), identity.placement(), next);

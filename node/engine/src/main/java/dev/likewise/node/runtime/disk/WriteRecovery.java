@@ -2,12 +2,9 @@ package dev.likewise.node.runtime.disk;
 
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
-import dev.likewise.crdt.ClusterId;
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.runtime.engine.Engine;
-import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Salvage;
@@ -19,10 +16,10 @@ import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
-import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.UnreadableRow;
 import dev.likewise.replication.store.UnreadableRowException;
@@ -32,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +39,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +55,6 @@ import org.slf4j.LoggerFactory;
 public final class WriteRecovery implements Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteRecovery.class);
     private static final int IN_FLIGHT = 256;
-    private static final long HORIZON_POLL_MILLIS = 50;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final DataHome home;
@@ -106,17 +102,6 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         this.worker = supervisor.worker("recovery");
         this.home = home;
         this.engine = engine;
-        boolean hasAcceptedLoss =
-                home.files().damagedStores().stream().anyMatch(home.files().unrecovered()::contains)
-                        && engine.members().cluster().equals(ClusterId.foundedBy(engine.self()));
-        if (hasAcceptedLoss) {
-            engine.lifecycle().require(Phase.RESTORING, "restoring the readable data of a damaged store");
-        }
-    }
-
-    /** Whether the node has accepted a loss and has nothing but the recovered writes, so that it must not serve yet. */
-    private boolean isRestoring() {
-        return engine.lifecycle().isPending(Phase.RESTORING);
     }
 
     /** Starts the recovery, and reads the reports of earlier ones. Call it again after adding a report. */
@@ -183,12 +168,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     }
 
     private void run() throws InterruptedException, IOException {
-        List<String> names = new ArrayList<>(home.files().unrecovered());
-        if (isRestoring()) {
-            // The newest store takes the place of a snapshot, so the older ones are compared with it.
-            Collections.reverse(names);
-        }
-        for (String name : names) {
+        for (String name : home.files().unrecovered()) {
             try {
                 recover(name);
                 home.files().markRecovered(name);
@@ -203,7 +183,6 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
             }
             incomplete.remove(name);
         }
-        engine.lifecycle().complete(Phase.RESTORING);
         if (Files.isDirectory(home.files().quarantineRoot())) {
             for (String name : Trees.unknownEntries(home.files().quarantineRoot(), Set.of())) {
                 WriteRecoveryReport.totals(home.files().quarantineDir(name))
@@ -227,8 +206,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     private static Optional<IncompleteRecovery> omissions(QuarantinedStore.RecoveryReport report) {
         List<String> sentences = new ArrayList<>();
         if (report.lost() > 0) {
-            sentences.add("About " + report.lost()
-                    + " likes and relations were unreadable. Another node or a backup may have them.");
+            sentences.add("About " + report.lost() + " writes were lost in a restore.");
         }
         if (report.unreplicated() > 0) {
             sentences.add(
@@ -264,15 +242,15 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 .filter(any -> damage.isEmpty())
                 .ifPresent(damage::addAll);
         if (damage.isEmpty()) {
-            recover(dir, dir, List.of());
+            recover(dir, dir, new Salvage.Result(List.of(), true, true, true), List.of());
         } else {
             try {
-                List<String> lostRecords = Salvage.copy(dir, salvaged, home.options(), () -> stopping.getCount() == 0);
+                Salvage.Result copy = Salvage.copy(dir, salvaged, home.options(), () -> stopping.getCount() == 0);
                 // The store's own cluster has all that was in its tables, or else the delta log shows what is missing.
                 boolean isOfThisCluster = DataDirectory.members(salvaged)
                         .cluster()
                         .equals(engine.members().cluster());
-                recover(dir, salvaged, isOfThisCluster ? lostRecords : damage);
+                recover(dir, salvaged, copy, isOfThisCluster ? copy.lostRecords() : damage);
             } finally {
                 Trees.remove(salvaged);
             }
@@ -280,47 +258,47 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     }
 
     /** @param losses the damage that may have destroyed the only copy of a write */
-    private void recover(Path dir, Path readable, List<String> losses) throws InterruptedException, IOException {
+    private void recover(Path dir, Path readable, Salvage.Result copy, List<String> losses)
+            throws InterruptedException, IOException {
         try (RocksNodeStore old = home.openQuarantined(readable);
                 WriteRecoveryReport report =
                         WriteRecoveryReport.open(dir, old.identity().replica().toString(), engine.self())) {
             losses.forEach(report::damaged);
-            boolean isLastCopy = isRestoring() && !losses.isEmpty();
-            if (isLastCopy) {
-                new SalvagedLikes(old, () -> requireStored(stopping.getCount() > 0)).rebuild();
-            }
             Batch first = new Batch(report);
             for (LostWrites.LostWrite write : screens.apply(old).firstWrites(engine.store())) {
                 requireStored(first.resubmit(write, Optional.empty()));
             }
             requireStored(first.await());
             for (int shard = 0; shard < old.shards(); shard++) {
+                ShardReader rows = old.shard(shard).skipping(report::unreadable);
                 LostWrites unsent = new LostWrites(
-                        old.shard(shard).skipping(report::unreadable),
+                        rows,
                         engine.store().shard(shard),
                         key -> !engine.members().cell().held().contains(key));
-                requireStored(resubmitAll(unsent, old, report));
-                if (isRestoring()) {
-                    inheritHorizon(shard, old.shard(shard).state().horizon());
-                }
-                if (isLastCopy) {
-                    report.lost(Math.max(
-                            0,
-                            SalvagedLikes.counted(old.shard(shard))
-                                    - SalvagedLikes.counted(engine.store().shard(shard))));
-                }
+                requireStored(resubmitAll(unsent, old, write -> screenDamage(write, rows, copy, report), report));
                 report.unverified(shard, unsent.unverified(readable.equals(dir)));
             }
             LOG.warn("recovered writes from {}: {}", dir, report.finish());
         }
     }
 
-    /** Keeps older stores, here or on other nodes, from reviving what the damaged store has removed and purged. */
-    private void inheritHorizon(int shard, HybridTimestamp horizon) throws InterruptedException {
-        while (engine.views().get(shard).horizon().compareTo(horizon) < 0) {
-            engine.deliver(shard, new Input.InheritHorizon(horizon));
-            requireStored(!stopping.await(HORIZON_POLL_MILLIS, TimeUnit.MILLISECONDS));
+    /**
+     * Returns whether to go on with a write of the old store. Removed writes reappear among damaged registers, so the
+     * index must confirm each. If that is damaged too, none is offered for an import, which would override the horizon.
+     */
+    private static boolean screenDamage(
+            LostWrites.LostWrite write, ShardReader old, Salvage.Result copy, WriteRecoveryReport report) {
+        if (copy.hasRegisters() || !write.present()) {
+            return true;
         }
+        if (copy.hasIndex()) {
+            return StoreRepair.isIndexed(old, write.key(), write.register());
+        }
+        if (write.finding() == LostWrites.Finding.UNREPLICATED) {
+            report.damaged("old writes that the cluster never received may have been removed since");
+            return false;
+        }
+        return true;
     }
 
     private void requireStored(boolean stored) {
@@ -332,7 +310,8 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         }
     }
 
-    private boolean resubmitAll(LostWrites unsent, NodeStore old, WriteRecoveryReport report)
+    private boolean resubmitAll(
+            LostWrites unsent, NodeStore old, Predicate<LostWrites.LostWrite> isCurrent, WriteRecoveryReport report)
             throws InterruptedException {
         Screen screen = screens.apply(old);
         Batch batch = new Batch(report);
@@ -341,7 +320,8 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 return false;
             }
             Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> filter = screen.forNextBatch();
-            for (LostWrites.LostWrite tap : taps.get()) {
+            for (LostWrites.LostWrite tap :
+                    taps.get().stream().filter(isCurrent).toList()) {
                 Optional<LostWrites.LostWrite> left;
                 Optional<String> importLine;
                 try {

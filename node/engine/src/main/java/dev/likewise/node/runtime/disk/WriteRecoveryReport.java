@@ -189,7 +189,7 @@ final class WriteRecoveryReport implements AutoCloseable {
         unreadable(new UnreadableRow(0, Optional.empty(), Optional.empty(), description));
     }
 
-    /** Adds likes and named relations of which only the count remains. */
+    /** Adds writes that a restore could only count. */
     synchronized void lost(long count) {
         lost += count;
     }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * The state machine that decides whether a node serves. Thread-safe; a query costs one volatile read.
  *
  * <pre>
- * STARTING -> JOINING -> RESTORING -> CATCHING_UP -> SERVING -> LEAVING -> DRAINING -> STOPPED
+ * STARTING -> JOINING -> CATCHING_UP -> SERVING -> LEAVING -> DRAINING -> STOPPED
  * </pre>
  *
  * <p>A node moves only to the right. It skips the startup phases that nobody {@linkplain #require requires}, and can
@@ -26,8 +26,6 @@ public final class Lifecycle {
         STARTING,
         /** It is new, and waits for the first snapshot of each shard. */
         JOINING,
-        /** It has accepted a loss, and recovers what is readable of its damaged store. */
-        RESTORING,
         /** It fetches the writes that its siblings have acknowledged in its absence. */
         CATCHING_UP,
         SERVING,
@@ -187,6 +185,6 @@ public final class Lifecycle {
 
     /** Returns whether the node has yet to obtain a complete copy of the data. */
     public boolean lacksData() {
-        return isPending(Phase.JOINING) || isPending(Phase.RESTORING);
+        return isPending(Phase.JOINING);
     }
 }

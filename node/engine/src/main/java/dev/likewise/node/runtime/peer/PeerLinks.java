@@ -298,17 +298,6 @@ public final class PeerLinks implements Retirements, Monitored {
         });
     }
 
-    @Override
-    public CompletableFuture<ClusterId> acceptLoss(boolean force, boolean dryRun) {
-        return command(response -> {
-            gossip.checkLoss(force);
-            response.complete(gossip.members().cluster());
-            if (!dryRun) {
-                gossip.acceptLoss(clock.get(), force);
-            }
-        });
-    }
-
     /** Runs an operator's command on the event loop. */
     private <T> CompletableFuture<T> command(Consumer<CompletableFuture<T>> command) {
         CompletableFuture<T> response = new CompletableFuture<>();

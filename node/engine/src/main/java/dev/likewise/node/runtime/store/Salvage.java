@@ -7,16 +7,33 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
  * Copies what is readable in a damaged store into a new one, and leaves the original untouched. The copy may lack any
- * row, so it serves only to recover writes, and no replica may run on it.
+ * row, so no replica may run on it.
  */
 public final class Salvage {
 
-    /** What the recovery of writes reads. */
+    /**
+     * How complete a copy is. A family that is not intact may lack any row, and may have rows that were deleted.
+     *
+     * @param lostRecords the damage to the write-ahead log, whose lost records are missing from all families alike
+     * @param hasRegisters whether the tables of the registers are intact
+     * @param hasIndex the same for the element index
+     * @param hasCounters the same for the counters
+     */
+    public record Result(List<String> lostRecords, boolean hasRegisters, boolean hasIndex, boolean hasCounters) {
+        /** Whether the index knows better than the registers which of them are present. */
+        public boolean needsIndex() {
+            return hasIndex && !hasRegisters;
+        }
+    }
+
+    /** What restores and the recovery of writes read. */
     private static final List<Family> FAMILIES =
             List.of(Family.META, Family.REGISTERS, Family.ELEMENTS, Family.COUNTERS, Family.LOG);
 
@@ -42,11 +59,9 @@ public final class Salvage {
      *
      * @param from the data directory of the damaged store
      * @param to a data directory that does not exist, on the same file system
-     * @return the damage to the write-ahead log, whose lost records leave no trace in the copy
      * @throws StoreException if the disk has no room for the copy
      */
-    public static List<String> copy(Path from, Path to, StoreSettings settings, BooleanSupplier canceled)
-            throws IOException {
+    public static Result copy(Path from, Path to, StoreSettings settings, BooleanSupplier canceled) throws IOException {
         long needed = bytesNeeded(from, settings);
         if (from.toFile().getUsableSpace() < needed) {
             throw new StoreException(
@@ -60,10 +75,13 @@ public final class Salvage {
         }
     }
 
-    private List<String> run(Path damaged, Path scratch) throws IOException {
+    private Result run(Path damaged, Path scratch) throws IOException {
         TableSalvage tables = new TableSalvage(damaged, scratch);
+        Set<Family> intact = EnumSet.noneOf(Family.class);
         for (Family family : FAMILIES) {
-            tables.read(family, (key, value) -> put(family, key, value));
+            if (tables.read(family, (key, value) -> put(family, key, value))) {
+                intact.add(family);
+            }
         }
         MetadataCopy.read(damaged).ifPresent(rows -> rows.forEach(batch::putMeta));
         writeBatch();
@@ -73,7 +91,11 @@ public final class Salvage {
         });
         copy.flush(true);
         new SyncMark(copy.dir(), 0).close();
-        return lost;
+        return new Result(
+                lost,
+                intact.contains(Family.REGISTERS),
+                intact.contains(Family.ELEMENTS),
+                intact.contains(Family.COUNTERS));
     }
 
     private void put(Family family, byte[] key, byte[] value) throws IOException {

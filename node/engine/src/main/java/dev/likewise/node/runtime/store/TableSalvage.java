@@ -14,6 +14,11 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -59,6 +64,7 @@ final class TableSalvage {
 
     private final Path dir;
     private final Path scratch;
+    private boolean hasUnreadableFile;
 
     /** @param scratch a directory for temporary files, which is created if missing */
     TableSalvage(Path dir, Path scratch) throws IOException {
@@ -66,8 +72,12 @@ final class TableSalvage {
         this.scratch = Files.createDirectories(scratch);
     }
 
-    /** Reads each key range of a family from those files that are intact there. */
-    void read(Family family, RowSink sink) throws IOException {
+    /**
+     * Reads each key range of a family from those files that are intact there.
+     *
+     * @return whether all rows of the family were readable
+     */
+    boolean read(Family family, RowSink sink) throws IOException {
         List<Table> tables = new ArrayList<>();
         for (File file : Objects.requireNonNull(dir.toFile().listFiles((in, name) -> name.matches("[0-9]+\\.sst")))) {
             inspect(file, family).ifPresent(tables::add);
@@ -93,6 +103,29 @@ final class TableSalvage {
                 throw Tables.failure(e);
             }
         }
+        return ends.size() == 1 && areAllFilesOf(family, tables);
+    }
+
+    /** Only the manifest reveals a missing file, or the family of one without a footer. It opens for each family alone. */
+    private boolean areAllFilesOf(Family family, List<Table> tables) {
+        try (NativeStack natives = new NativeStack()) {
+            Manifest.verify(dir);
+            DBOptions options = natives.add(new DBOptions()).setMaxFileOpeningThreads(1);
+            options.setLogger(natives.add(new StdErrLogger(InfoLogLevel.FATAL_LEVEL)));
+            List<ColumnFamilyDescriptor> families = Stream.of(RocksDB.DEFAULT_COLUMN_FAMILY, family.diskName())
+                    .map(name -> new ColumnFamilyDescriptor(name, natives.add(new ColumnFamilyOptions())))
+                    .toList();
+            List<ColumnFamilyHandle> handles = new ArrayList<>();
+            RocksDB db = natives.add(RocksDB.openReadOnly(options, dir.toString(), families, handles));
+            handles.forEach(natives::add);
+            return db.getLiveFilesMetaData().stream()
+                    .allMatch(live -> tables.stream()
+                            .anyMatch(table ->
+                                    live.fileName().endsWith(table.file().getName())));
+        } catch (RocksDBException | StoreDamagedException e) {
+            // Unless the error names a table, the manifest itself is damaged.
+            return !String.valueOf(e.getMessage()).contains(".sst") && !hasUnreadableFile;
+        }
     }
 
     /** Returns empty if the file belongs to another family, or has lost its index or footer. */
@@ -110,6 +143,7 @@ final class TableSalvage {
             if (!Tables.isDamage(e)) {
                 throw Tables.failure(e);
             }
+            hasUnreadableFile = true;
             LOG.debug("Skipping {}", file, e);
             return Optional.empty();
         }

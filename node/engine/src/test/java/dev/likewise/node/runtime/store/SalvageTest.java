@@ -110,7 +110,7 @@ class SalvageTest {
     private List<Integer> salvage() throws IOException {
         Map<String, ByteBuffer> evidence = DiskImage.content(dir);
         Path copy = temp.resolve("copy");
-        lostRecords = Salvage.copy(dir, copy, StoreFiles.SMALL, () -> false);
+        lostRecords = Salvage.copy(dir, copy, StoreFiles.SMALL, () -> false).lostRecords();
         assertThat(DiskImage.content(dir)).isEqualTo(evidence);
         return StoreFiles.rows(copy, Family.REGISTERS).keySet().stream()
                 .map(key -> ByteBuffer.wrap(key).getInt())

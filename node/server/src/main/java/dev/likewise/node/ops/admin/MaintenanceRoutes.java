@@ -43,8 +43,6 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
 
     private record JoinBody(String clusterId, boolean force, boolean dryRun) {}
 
-    private record AcceptLossBody(boolean force, boolean dryRun) {}
-
     private record FinishBody(String clusterId, Instant at, Optional<String> failure) {}
 
     @Override
@@ -53,8 +51,6 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", this::retire)
                         .allow(Role.ADMIN),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/join", this::join)
-                        .allow(Role.ADMIN),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/accept-loss", this::acceptLoss)
                         .allow(Role.ADMIN),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", this::beginBackup)
                         .allow(Role.BACKUP),
@@ -91,19 +87,11 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
     /** {@code POST /v1/admin/join}: responds before the node re-bootstraps. */
     private void join(Request request, Responder responder) {
         JoinBody body = request.audit(JsonBody.read(request.body(), JoinBody.class));
-        accept(retirements.join(clusterId(body.clusterId()), body.force(), body.dryRun()), "donor", responder);
-    }
-
-    /** {@code POST /v1/admin/accept-loss}: responds before the node founds its new cluster. */
-    private void acceptLoss(Request request, Responder responder) {
-        AcceptLossBody body = request.audit(JsonBody.read(request.body(), AcceptLossBody.class));
-        accept(retirements.acceptLoss(body.force(), body.dryRun()), "previous_cluster_id", responder);
-    }
-
-    private static void accept(CompletionStage<?> decision, String field, Responder responder) {
         responder.respondLater(
-                decision.thenApply(
-                        value -> Response.uncached(HttpResponseStatus.ACCEPTED, Map.of(field, value.toString()))),
+                retirements
+                        .join(clusterId(body.clusterId()), body.force(), body.dryRun())
+                        .thenApply(donor ->
+                                Response.uncached(HttpResponseStatus.ACCEPTED, Map.of("donor", donor.toString()))),
                 failure -> WriteErrors.notWritable("nothing has changed: " + failure.getMessage()));
     }
 

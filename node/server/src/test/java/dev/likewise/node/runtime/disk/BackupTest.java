@@ -283,8 +283,9 @@ class BackupTest {
             assertThat(cluster.start(cluster.config("eu")).writes().rejection()).isPresent();
         }
         QuarantinedStore quarantined = QuarantinedStore.all(data("us")).get(0);
-        Path old = Files.move(data("us"), dir.resolve("old-us"));
-        Path store = old.resolve("quarantined").resolve(quarantined.incarnation());
+        Path store = data("us").resolve("quarantined").resolve(quarantined.incarnation());
+        assertThatThrownBy(() -> new Restore(data("us"), data("us")))
+                .hasMessageContaining("restore '" + store + "' instead");
         Restore.Restored restored = new Restore(store, data("us")).run();
         assertThat(quarantined.replica())
                 .hasValueSatisfying(replica -> assertThat(replica.toString())
@@ -302,7 +303,7 @@ class BackupTest {
 
     /** Crashes after each step in turn. No node starts on the partial restore, and the second attempt succeeds. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3})
+    @ValueSource(ints = {0, 1, 2, 3, 4})
     void crashedRestoreCanBeRerun(int steps) throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
@@ -336,10 +337,13 @@ class BackupTest {
         }
         if (steps == 1) {
             // In the middle of the step.
-            Files.delete(data("us").resolve("db/CURRENT"));
+            Files.delete(data("us").resolve("restoring.new/db/CURRENT"));
         }
         if (steps > 2) {
-            restore.adjust();
+            Restored restored = restore.found(Loss.NONE);
+            if (steps > 3) {
+                restore.install(List.of(), restored);
+            }
         }
     }
 
@@ -360,6 +364,9 @@ class BackupTest {
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not empty, it holds 'letters': specify an empty directory");
             assertThatThrownBy(() -> new Restore(data("us"), dir.resolve("new")).run())
+                    .isInstanceOf(DiskException.class)
+                    .hasMessageContaining("is in use by another process");
+            assertThatThrownBy(() -> new Restore(full, dir.resolve("new")).run())
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("is not a backup (it has no file 'backup')");
             assertThatThrownBy(() -> new Restore(dir.resolve("nowhere"), dir.resolve("new")).run())

@@ -135,15 +135,11 @@ class DamagedBackupTest {
         Trees.remove(dir.resolve("us"));
         Files.delete(backup.resolve("db/CURRENT"));
         assertThatThrownBy(() -> new Restore(backup, dir.resolve("rejected")).run())
-                .hasMessageContaining("copy its 'db' into a new data directory, start the node there");
+                .hasMessageContaining("copy its 'db' into a new directory, and restore that directory");
 
-        FileDamage.copy(backup.resolve("db"), dir.resolve("us/db"));
+        FileDamage.copy(backup.resolve("db"), dir.resolve("copy/db"));
+        new Restore(dir.resolve("copy"), dir.resolve("us")).run();
         Node again = cluster.start(cluster.config("us"));
-        await().ignoreExceptions()
-                .untilAsserted(() -> again.retirements()
-                        .acceptLoss(false, false)
-                        .toCompletableFuture()
-                        .get());
         await().until(() -> again.view().notReady().isEmpty());
         assertThat(TestCluster.total(again)).isEqualTo(200);
     }

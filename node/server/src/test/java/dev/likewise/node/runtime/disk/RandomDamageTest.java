@@ -210,10 +210,10 @@ class RandomDamageTest {
         }
         switch (peer) {
             case INTACT -> startPeer();
-            case NONE -> acceptLoss(us);
-            case DAMAGED -> damagePeerToo(us);
+            case NONE -> restore();
+            case DAMAGED -> damagePeerToo();
         }
-        expectRebuild(us);
+        expectRebuild(cluster.get("us"));
     }
 
     private Node damage(String kind, FileDamage damage, Moment moment) throws Exception {
@@ -287,7 +287,7 @@ class RandomDamageTest {
     }
 
     /** Neither node may give up its store, until an operator merges what is left of both. */
-    private void damagePeerToo(Node us) throws Exception {
+    private void damagePeerToo() throws Exception {
         Path table = pickFile(dir.resolve("eu"), TABLE + pick(List.of("registers", "elements", "log")));
         pick(List.of(FileDamage.values())).apply(table, random);
         Optional<ByteBuffer> damaged = content(table);
@@ -299,7 +299,7 @@ class RandomDamageTest {
         assertThat(content(table)).as("the peer's evidence").isEqualTo(damaged);
 
         ReplicaId old = eu.view().self();
-        acceptLoss(us);
+        Node us = restore();
         awaitRebuilt(us, replica, data);
         eventually()
                 .ignoreExceptions()
@@ -311,13 +311,14 @@ class RandomDamageTest {
         model.forgetReplication();
     }
 
-    private static void acceptLoss(Node node) {
-        eventually()
-                .ignoreExceptions()
-                .untilAsserted(() -> node.retirements()
-                        .acceptLoss(false, false)
-                        .toCompletableFuture()
-                        .get());
+    private Node restore() {
+        cluster.stop("us");
+        story.append(", restore lost "
+                + new Restore(data, data)
+                        .run(Optional.empty(), loss -> true)
+                        .orElseThrow()
+                        .loss());
+        return start("us");
     }
 
     private static void awaitRebuilt(Node node, ReplicaId old, Path data) {

@@ -160,7 +160,7 @@ class RebootstrapTest {
     }
 
     @Test
-    void acceptedLossRevivesNothingFromAnOlderStoreThatAwaitsRecovery() throws Exception {
+    void restoreRevivesNothingFromAnOlderStoreThatAwaitsRecovery() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             DataFiles files = new DataFiles(dir.resolve("us"));
             likes(cluster.bootstrap("us"), 0, 100);
@@ -181,12 +181,11 @@ class RebootstrapTest {
             files.markUnrecovered("older");
             Files.delete(dir.resolve("us/db/CURRENT"));
 
-            Node damaged = cluster.start(cluster.config("us"));
-            ReplicaId old = damaged.view().self();
-            damaged.retirements().acceptLoss(false, false).toCompletableFuture().get();
+            new Restore(files.dir(), files.dir()).run();
+            Node restored = cluster.start(cluster.config("us"));
 
-            awaitNewIncarnation(damaged, old);
-            assertThat(total(damaged)).isEqualTo(99);
+            await().until(() -> files.unrecovered().isEmpty());
+            assertThat(total(restored)).isEqualTo(99);
         }
     }
 

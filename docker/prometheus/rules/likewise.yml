@@ -325,7 +325,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the certificate of {{ $labels.instance }} in {{ $labels.setting }} expires in {{ $value | humanizeDuration }}"
+          summary: 'the certificate of {{ $labels.instance }} in {{ $labels.setting }} {{ or (and (lt $value 0.0) "has expired") (print "expires in " (humanizeDuration $value)) }}'
           description: "Once it has expired, peers and clients reject this node. No likes are lost. Replace the certificate and its key. The node reloads them automatically."
           runbook_url: docs/how-to/operate/runbooks/keys.md#likewisecertificateexpiring
       - alert: LikewiseAuditLogIncomplete

@@ -24,6 +24,25 @@ tests:
               summary: 'the certificate of us-1 in gossip-tls-cert-file expires in 20d 0h 0m 0s'
               description: "Once it has expired, peers and clients reject this node. No likes are lost. Replace the certificate and its key. The node reloads them automatically."
               runbook_url: docs/how-to/operate/runbooks/keys.md#likewisecertificateexpiring
+  - name: an expired certificate is reported as expired
+    interval: 1h
+    input_series:
+      - series: 'likewise_certificate_remaining_seconds{instance="us-1",setting="gossip-tls-cert-file"}'
+        values: '0-3600x72'
+      - series: 'likewise_certificate_lifetime_seconds{instance="us-1",setting="gossip-tls-cert-file"}'
+        values: '31536000x72'
+    alert_rule_test:
+      - eval_time: 48h
+        alertname: LikewiseCertificateExpiring
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              setting: 'gossip-tls-cert-file'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'the certificate of us-1 in gossip-tls-cert-file has expired'
+              description: "Once it has expired, peers and clients reject this node. No likes are lost. Replace the certificate and its key. The node reloads them automatically."
+              runbook_url: docs/how-to/operate/runbooks/keys.md#likewisecertificateexpiring
   - name: a 90-day certificate that is renewed a month before it expires does not fire
     interval: 1h
     input_series:

@@ -51,14 +51,14 @@ public record CertificateValidity(PemFile file, Instant from, Instant until) imp
             String path = Formats.path(file.path());
             Step verify = check.machine().shell("check the new file:", "openssl x509 -noout -enddate -in " + path);
             long left = Duration.between(now, until).toSeconds();
-            String detail = path + (left < 0 ? " expired at " : " expires at ") + until + ".";
+            String detail = path + (now.isAfter(until) ? " expired at " : " expires at ") + until + ".";
             check.raise(
                     Alert.CERTIFICATE_EXPIRING,
                     detail,
                     List.of(verify),
                     check.node(),
                     file.setting(),
-                    Formats.duration((double) left));
+                    now.isAfter(until) ? "has expired" : "expires in " + Formats.duration((double) left));
             check.warn(expiryWarning(now));
         }
     }
@@ -78,7 +78,7 @@ public record CertificateValidity(PemFile file, Instant from, Instant until) imp
     /** The text changes at most once a day, so that the log does not repeat it. */
     String expiryWarning(Instant now) {
         Duration left = Duration.between(now, until);
-        String days = left.toDays() == 1 ? "1 day" : left.toDays() + " days";
+        String days = left.toDays() == 0 ? "less than a day" : left.toDays() == 1 ? "1 day" : left.toDays() + " days";
         String when = left.isNegative()
                 ? "expired at " + until + ", and is rejected by others"
                 : "expires in " + days + ", at " + until;

@@ -224,7 +224,7 @@ public enum Alert {
     CERTIFICATE_EXPIRING(
             WARNING,
             ofMinutes(10),
-            "the certificate of {} in {} expires in {}",
+            "the certificate of {} in {} {}",
             SAFE,
             "Once it has expired, peers and clients reject this node. No likes are lost.",
             "Replace the certificate and its key. The node reloads them automatically."),

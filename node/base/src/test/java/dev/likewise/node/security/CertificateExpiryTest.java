@@ -3,6 +3,10 @@ package dev.likewise.node.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.security.TlsFiles.PemFile;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Machine;
+import dev.likewise.node.telemetry.MetricSamples;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +36,20 @@ class CertificateExpiryTest {
         assertThat(warns(ofDays(90), 17)).isTrue();
         assertThat(warns(ofDays(10), 2)).isFalse();
         assertThat(warns(ofDays(10), 1)).isTrue();
+    }
+
+    @Test
+    void expiredCertificateIsReportedAsExpired() {
+        CertificateValidity term = ofDays(365);
+        Machine machine = new Machine("us/us-1", "url", "", new Step("where", "start"));
+        HealthCheck check = new HealthCheck(
+                machine, Path.of("data"), new MetricSamples(), term.until().plusSeconds(5));
+
+        term.checkHealth(check);
+
+        assertThat(check.issues())
+                .singleElement()
+                .satisfies(issue -> assertThat(issue.summary()).endsWith("in tls-cert-file has expired"));
     }
 
     @Test

@@ -41,10 +41,10 @@ class WarningsTest {
                     .singleElement()
                     .asString()
                     .startsWith("gossip-tls-cert-file: the certificate in " + dir.resolve("us.pem")
-                            + " expires in 0 days, at ");
+                            + " expires in less than a day, at ");
             await().untilAsserted(() -> assertThat(us.view().health().headline())
                     .isEqualTo("the certificate of us/us-1 in gossip-tls-cert-file expires in 23 h"));
-            await().until(() -> log.holds("us.pem expires in 0 days"));
+            await().until(() -> log.holds("us.pem expires in less than a day"));
         }
     }
 

@@ -74,6 +74,7 @@ class ComponentHealthTest {
     @CsvSource(delimiter = '|', textBlock = """
             _disk_free_min_bytes 2048; _disk_free_bytes ? | 2048 | 1536 | the disk of us/us-1 has 1.5 KiB left
             _backup_age_limit_seconds 172800; _backup_age_seconds ? | 172800 | 260000 | us/us-1 has not been backed up for 3 days
+            _backup_age_limit_seconds 60; _backup_age_seconds ? | 60 | Infinity | not been backed up for an unknown time
             _count_drift_posts ? | 0 | 2 | (posts: 2)
             _count_repairs_total ? | 0 | 1 | has repaired counts
             _digest_mismatches_total ? | 0 | 1 | have different likes

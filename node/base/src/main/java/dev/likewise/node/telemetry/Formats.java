@@ -28,6 +28,9 @@ public final class Formats {
 
     /** Formats a duration in a single unit: {@code 3 days}, {@code 30 h}, {@code 5 min} or {@code 12 s}. */
     public static String duration(double seconds) {
+        if (Double.isInfinite(seconds)) {
+            return "an unknown time";
+        }
         Duration duration = Duration.ofSeconds(Math.max(0, (long) seconds));
         if (duration.toDays() >= 2) {
             return duration.toDays() + " days";

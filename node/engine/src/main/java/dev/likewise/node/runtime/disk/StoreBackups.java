@@ -115,8 +115,8 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         newest.ifPresent(at -> out.gauge(
                         "likewise_backup_age_seconds",
                         "Age of the newest backup that has reached its destination. Before the first, the time since"
-                                + " backup-age-limit was set.")
-                .is(out.secondsSince(at)));
+                                + " backup-age-limit was set. Infinite if its record is damaged.")
+                .is(at.equals(Instant.EPOCH) ? Double.POSITIVE_INFINITY : out.secondsSince(at)));
         if (ageLimitMillis > 0) {
             out.gauge("likewise_backup_age_limit_seconds", "The setting backup-age-limit; absent if it is 0ms.")
                     .is(ageLimitMillis / 1_000.0);

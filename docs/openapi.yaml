@@ -2396,7 +2396,7 @@ paths:
       summary: List the regions and their addresses
       description: >-
         `state` is `up` if this node has a link to the region. `never_seen` lists the members of which neither this node
-        nor its peers have had a report. Their likes may be missing, and `as_of` is 1970 until they connect or are
+        nor its peers have had a report. Their likes may be missing, and `as_of` is null until they connect or are
         retired. The response may be cached for 30 seconds.
       responses:
         "200":
@@ -5410,8 +5410,9 @@ components:
       description: >-
         The response includes the acknowledged taps of all regions up to this time, as far as this node knows. It
         stands still while a cluster member is unreachable, also across restarts, until that member returns or is
-        retired. In the status of a node that is still joining, it is 1970.
-      type: string
+        retired. It is null if no such time is known, because the node is still joining or has never had a report from
+        some member.
+      type: [string, "null"]
       format: date-time
     Behind:
       description: >-
@@ -5537,6 +5538,7 @@ components:
         staleness_ms:
           description: >-
             The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
+            For a member that has never reported, it is the time for which this node has waited.
           type: object
           additionalProperties:
             type: integer
@@ -5657,8 +5659,7 @@ components:
         spread:
           type: integer
         as_of:
-          type: string
-          format: date-time
+          $ref: "#/components/schemas/AsOf"
         behind:
           type: array
           items:
@@ -5666,6 +5667,7 @@ components:
         staleness_ms:
           description: >-
             The staleness by region: this node has all writes of the region that are older. About two seconds is normal.
+            For a member that has never reported, it is the time for which this node has waited.
           type: object
           additionalProperties:
             type: integer

@@ -218,8 +218,12 @@ public final class BackupCommand extends ClientCommand {
         AdminClient reader = source.client.withTimeout(READ_TIMEOUT);
         location.write(path, backup, file -> content(reader, backup, file));
         if (source.status.lacksWrites()) {
-            output.warning(node + " may lack other nodes' writes since " + Text.time(source.status.asOf())
-                    + ", so no later backup is deleted; see 'likewise status'");
+            output.warning(node + " may lack other nodes' writes"
+                    + source.status
+                            .asOf()
+                            .map(time -> " since " + Text.time(time) + ", so no later backup")
+                            .orElse(", so no backup")
+                    + " is deleted; see 'likewise status'");
         }
         all.stream().filter(source::hasWritesOf).forEach(one -> report(one, backup, Optional.empty(), output));
 
@@ -251,9 +255,10 @@ public final class BackupCommand extends ClientCommand {
     /** A backup from after the source's {@code asOf} may be the only one with the writes of another node. */
     private List<String> expired(BackupLocation location, Source source, String series, Instant now)
             throws IOException {
-        return keep == null
+        Optional<Instant> asOf = source.status.asOf();
+        return keep == null || asOf.isEmpty()
                 ? List.of()
-                : location.olderThan(series, Collections.min(List.of(now.minus(keep), source.status.asOf())));
+                : location.olderThan(series, Collections.min(List.of(now.minus(keep), asOf.get())));
     }
 
     /** The backups from before a restore or the first split would otherwise keep erased data unnoticed. */

@@ -48,9 +48,6 @@ import picocli.CommandLine.Parameters;
             "  likewise count p1 -q --url http://127.0.0.1:8082"
         })
 public final class CountCommand extends ClientCommand {
-    /** An {@code as_of} before this time means that the node has never been in contact with some cluster member. */
-    private static final Instant LONG_AGO = Instant.parse("2000-01-01T00:00:00Z");
-
     /** The first reaction, unless the setting {@code reactions} names another one. */
     private static final String PLAIN_LIKE = "👍";
 
@@ -77,7 +74,7 @@ public final class CountCommand extends ClientCommand {
     @Mixin
     UserOptions identity;
 
-    private record Counts(Map<String, Object> posts, Instant asOf, List<String> behind) {}
+    private record Counts(Map<String, Object> posts, Optional<Instant> asOf, List<String> behind) {}
 
     @Override
     protected int run(Output output) {
@@ -130,7 +127,7 @@ public final class CountCommand extends ClientCommand {
 
     /** Returns a warning if the counts may be far off, which the user cannot tell from the numbers. */
     private Optional<String> stalenessWarning(NodeClient node, PostLikes counts) {
-        if (counts.asOf().isBefore(LONG_AGO)) {
+        if (counts.asOf().isEmpty()) {
             List<String> neverSeen = neverSeen(node);
             return Optional.of(
                     neverSeen.isEmpty()
@@ -184,7 +181,8 @@ public final class CountCommand extends ClientCommand {
         if (output.isJson()) {
             Map<String, Object> json = new LinkedHashMap<>();
             counts.forEach((post, counted) -> json.put(post, json(counted, hasUser)));
-            PostLikes oldest = Collections.min(counts.values(), Comparator.comparing(PostLikes::asOf));
+            PostLikes oldest = Collections.min(
+                    counts.values(), Comparator.comparing(one -> one.asOf().orElse(Instant.MIN)));
             output.json(new Counts(json, oldest.asOf(), oldest.behind()));
         } else if (output.isQuiet()) {
             counts.values()

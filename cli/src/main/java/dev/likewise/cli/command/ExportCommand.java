@@ -124,7 +124,7 @@ public final class ExportCommand extends ClientCommand {
     TokenOption identity;
 
     /** The nodes have all writes up to this time. */
-    private Instant asOf = Instant.MAX;
+    private Optional<Instant> asOf = Optional.of(Instant.MAX);
 
     private long lines;
     private long likes;
@@ -216,7 +216,7 @@ public final class ExportCommand extends ClientCommand {
     private String nameAndWarnIfBehind(CellNodes.Part part, Output output) {
         NodeResponse<NodeStatus> status = part.node().status();
         String name = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
-        asOf = Collections.min(List.of(asOf, status.value().asOf()));
+        asOf = asOf.flatMap(others -> status.value().asOf().map(own -> Collections.min(List.of(others, own))));
         if (status.value().lacksWrites()) {
             List<String> regions = status.value().behind();
             isBehind = true;
@@ -234,7 +234,8 @@ public final class ExportCommand extends ClientCommand {
                 .map(part -> nameAndWarnIfBehind(part, output))
                 .collect(Collectors.joining(", "));
         ExportedUser done = write(begun, out -> {
-            out.append("{\"user\":" + TextNode.valueOf(id) + ",\"as_of\":\"" + Text.time(asOf) + "\",\"records\":[");
+            out.append("{\"user\":" + TextNode.valueOf(id) + ",\"as_of\":"
+                    + asOf.map(time -> "\"" + Text.time(time) + "\"").orElse("null") + ",\"records\":[");
             for (CellNodes.Part part : cells.parts()) {
                 Optional<String> cursor = Optional.empty();
                 do {

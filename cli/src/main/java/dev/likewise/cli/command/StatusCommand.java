@@ -238,7 +238,7 @@ public final class StatusCommand extends ClientCommand {
                 table.row(
                         status.replica(),
                         status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()),
-                        Text.time(status.asOf()),
+                        status.asOf().map(Text::time).orElse("unknown"),
                         seen.peers().stream().filter(Peer::isUp).count() + " of "
                                 + seen.peers().size() + " up",
                         status.audit().driftPosts() == 0
@@ -446,8 +446,8 @@ public final class StatusCommand extends ClientCommand {
         String unmet = unidentified == 0
                 ? ""
                 : "; " + Text.count(unidentified, "peer") + " never contacted, whose likes are not included";
-        return "as of " + Text.time(status.asOf()) + (ages.isEmpty() ? "" : " (staleness: " + ages + ")") + behind
-                + unmet;
+        return "as of " + status.asOf().map(Text::time).orElse("an unknown time")
+                + (ages.isEmpty() ? "" : " (staleness: " + ages + ")") + behind + unmet;
     }
 
     private static String link(Peer peer) {

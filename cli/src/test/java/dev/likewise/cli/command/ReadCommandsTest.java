@@ -72,7 +72,7 @@ class ReadCommandsTest {
 
     @Test
     void countFromAJoiningNodeHasAWarning() {
-        us.responding(request -> fresh("1970-01-01T00:00:00.000Z", "[]"));
+        us.responding(request -> fresh(null, "[]"));
 
         CommandRun run = CommandRun.of("count", "p1", "-q", "--url", us.url());
 
@@ -88,7 +88,7 @@ class ReadCommandsTest {
         us.responding(request -> request.path().equals("/v1/regions")
                 ? Reply.json(
                         "{\"self\":\"us\",\"regions\":[{\"region\":\"us\",\"http\":[],\"never_seen\":[\"us/us-1/0a\"]}]}")
-                : fresh("1970-01-01T00:00:00.000Z", "[]"));
+                : fresh(null, "[]"));
 
         assertThat(CommandRun.of("count", "p1", "-q", "--url", us.url()).err())
                 .startsWith("likewise: this node has never been in contact with us/us-1/0a, ")
@@ -137,8 +137,8 @@ class ReadCommandsTest {
 
     private static Reply fresh(String asOf, String behind) {
         return Reply.json(
-                "{\"posts\":{\"p1\":{\"liked\":false,\"count\":0,\"display\":\"0\",\"approx\":false}},\"as_of\":\""
-                        + asOf + "\",\"behind\":" + behind + "}");
+                "{\"posts\":{\"p1\":{\"liked\":false,\"count\":0,\"display\":\"0\",\"approx\":false}},\"as_of\":"
+                        + (asOf == null ? "null" : "\"" + asOf + "\"") + ",\"behind\":" + behind + "}");
     }
 
     @Test

@@ -204,7 +204,7 @@ public final class Forum implements AutoCloseable {
                 .forEach(path -> responses.add(call("olga", "GET /v1/" + path)));
         responses.add(call("mod", "GET /v1/moderation/queue"));
         return responses.stream()
-                .map(response -> response.replaceAll("\"(as_of|region)\":\"[^\"]*\"", ""))
+                .map(response -> response.replaceAll("\"(as_of|region)\":(null|\"[^\"]*\")", ""))
                 .toList();
     }
 

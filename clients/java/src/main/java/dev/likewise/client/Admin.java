@@ -29,7 +29,7 @@ public final class Admin {
      *
      * @param clusterId the identity of the cluster's data; empty until the node has met or founded a cluster
      * @param reasons why it is not ready
-     * @param asOf it has the writes of all regions up to this time
+     * @param asOf it has the writes of all regions up to this time; empty if it knows no such time
      * @param behind the regions whose writes are late
      * @param durability what a write can expect now
      * @param stalenessMs the age of the counts, by region
@@ -51,7 +51,7 @@ public final class Admin {
             boolean ready,
             List<String> reasons,
             List<String> warnings,
-            Instant asOf,
+            Optional<Instant> asOf,
             List<String> behind,
             Durability durability,
             Map<String, Long> stalenessMs,
@@ -65,7 +65,9 @@ public final class Admin {
             implements ServerStatus {
         /** Whether some member's writes of the last ten seconds or more may be missing, as during an outage. */
         public boolean lacksWrites() {
-            return !behind.isEmpty() || asOf.plusSeconds(10).isBefore(startedAt.plusMillis(uptimeMs));
+            Instant now = startedAt.plusMillis(uptimeMs);
+            return !behind.isEmpty()
+                    || asOf.map(time -> time.plusSeconds(10).isBefore(now)).orElse(true);
         }
     }
 

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * @param display the count rounded for display, such as {@code 12.3K}
  * @param approx whether {@code display} is rounded
  * @param liked whether the user likes the post; false without a user, and if that is unavailable
- * @param asOf the count includes the taps of all regions up to this time
+ * @param asOf the count includes the taps of all regions up to this time; empty if the node has never had a
+ *     report from some member, so that any of its taps may be missing
  * @param behind the regions whose writes are more than five seconds late
  * @param reactions the number of users for each reaction
  * @param ownReactions the user's reaction, or nothing if the user does not like the post
@@ -40,7 +41,7 @@ public record PostLikes(
         Optional<String> display,
         boolean approx,
         boolean liked,
-        Instant asOf,
+        Optional<Instant> asOf,
         List<String> behind,
         Map<String, Long> reactions,
         @JsonProperty("mine") List<String> ownReactions,

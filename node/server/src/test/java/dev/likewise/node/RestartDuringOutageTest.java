@@ -91,9 +91,9 @@ class RestartDuringOutageTest {
                 assertThat(response.headers().firstValue("Cache-Control").orElseThrow())
                         .as(path)
                         .startsWith("public");
-                assertThat(Instant.parse((String) TestJson.at(response.body(), "as_of")))
-                        .as(path)
-                        .isBetween(from, to);
+                String asOf = (String) TestJson.at(response.body(), "as_of");
+                assertThat(asOf).as(path).isNotNull();
+                assertThat(Instant.parse(asOf)).as(path).isBetween(from, to);
             }
         });
     }

@@ -119,7 +119,7 @@ final class Client {
                         end,
                         json.path("count").asLong(),
                         json.path("liked").asBoolean(),
-                        context.recorder().at(Instant.parse(json.path("as_of").asText()))));
+                        context.recorder().at(Instant.parse(json.path("as_of").asText(Instant.EPOCH.toString())))));
     }
 
     private HttpRequest.Builder request(Site site, String path) {

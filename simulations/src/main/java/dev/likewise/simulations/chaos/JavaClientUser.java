@@ -13,6 +13,7 @@ import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import dev.likewise.simulations.chaos.check.IndexedHistory.Pair;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -197,7 +198,7 @@ final class JavaClientUser {
                             context.recorder().now(),
                             read.count().orElseThrow(),
                             read.liked(),
-                            context.recorder().at(read.asOf())));
+                            context.recorder().at(read.asOf().orElse(Instant.EPOCH))));
         } catch (UnavailableException e) {
             context.ended("the Java client's read of " + user, 0);
         }

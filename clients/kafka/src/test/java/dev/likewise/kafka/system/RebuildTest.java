@@ -306,8 +306,8 @@ class RebuildTest {
         responses.add(call("ann", "GET /v1/relations/follows/olga", ""));
         responses.add(call("mod", "GET /v1/moderation/queue", ""));
         return responses.stream()
-                .map(response ->
-                        response.replaceAll("\"(as_of|region|request_id)\":\"[^\"]*\"|\"behind\":\\[[^]]*]|,", ""))
+                .map(response -> response.replaceAll(
+                        "\"(as_of|region|request_id)\":(null|\"[^\"]*\")|\"behind\":\\[[^]]*]|,", ""))
                 .toList();
     }
 

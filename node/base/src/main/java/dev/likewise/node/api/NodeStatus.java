@@ -8,6 +8,7 @@ import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A summary of a node's state: the response of {@code /v1/admin/status}.
@@ -17,7 +18,7 @@ import java.util.Map;
  * @param ready whether the node accepts reads and writes
  * @param reasons why the node is not ready
  * @param warnings problems that need an operator even though the node is ready
- * @param asOf the counts include all writes that any region acknowledged before this time
+ * @param asOf the counts include all writes that any region acknowledged before this time, if one is known
  * @param behind the regions from which the node has not heard recently
  * @param stalenessMillis the age of the counts, by region
  * @param acks the {@code acks} setting: {@code region} or {@code node}
@@ -42,7 +43,7 @@ public record NodeStatus(
         List<String> warnings,
         int shards,
         int spread,
-        Instant asOf,
+        Optional<Instant> asOf,
         List<String> behind,
         Map<String, Long> stalenessMillis,
         Links peers,

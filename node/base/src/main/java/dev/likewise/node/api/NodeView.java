@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -109,11 +110,17 @@ public interface NodeView extends ServerView {
     /**
      * Describes how up to date this node's data is.
      *
-     * @param asOf as far as this node knows, it has all writes that any region acknowledged before this time
+     * @param asOf as far as this node knows, it has all writes that any region acknowledged before this time. It
+     *     is the epoch if no such time is known, so show {@link #knownAsOf} instead.
      * @param behind the regions whose data here is more than 5 s old, ignoring nodes that their own region has lost
      * @param stalenessMillis the age of the data from each other region, and from the local region while that is behind
      */
     record Freshness(Instant asOf, SortedSet<String> behind, Map<String, Long> stalenessMillis) {
+        /** Returns {@link #asOf}, or empty if the node is joining or has never had a report from some member. */
+        public Optional<Instant> knownAsOf() {
+            return asOf.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(asOf);
+        }
+
         /** Returns {@link #asOf} in a form that can be compared with the timestamps of registers. */
         public HybridTimestamp asOfTimestamp() {
             return HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, asOf));

@@ -130,7 +130,8 @@ public final class Responses {
 
     /** Appends {@code ,"as_of":…,"behind":[…]}. */
     public static JsonBytes freshness(JsonBytes json, Freshness freshness) {
-        json.plain(",\"as_of\":").string(Json.time(freshness.asOf()));
+        json.plain(",\"as_of\":");
+        freshness.knownAsOf().map(Json::time).ifPresentOrElse(json::string, () -> json.plain("null"));
         return strings(json.plain(",\"behind\":"), List.copyOf(freshness.behind()));
     }
 

@@ -152,6 +152,7 @@ class GatewayTest {
         Gateway one = cells.gateway(cells.config("us").with("count-cache", "1min"));
         Gateway other = cells.gateway(cells.config("us").with("count-cache", "1min"));
         String user = users(one, "b", 1).get(0);
+        await().until(() -> other.view().freshness().knownAsOf().isPresent());
         assertThat(count(other, "p", null).json().required("count").longValue()).isZero();
         Instant cached = Instant.now();
 

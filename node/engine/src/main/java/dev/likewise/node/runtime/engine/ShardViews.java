@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -35,6 +36,9 @@ final class ShardViews {
     private record CachedFreshness(long ticks, Freshness freshness) {}
 
     private final AtomicReferenceArray<ShardView> views;
+
+    /** When each member was first found without a report. Its staleness counts from then, for lack of a better time. */
+    private final Map<ReplicaId, Long> awaitedSinceMicros = new ConcurrentHashMap<>();
 
     private volatile CachedFreshness cached;
 
@@ -113,6 +117,7 @@ final class ShardViews {
                         .put(replica, receivedUntil);
             }
         }
+        awaitedSinceMicros.keySet().removeIf(replica -> !members.isActive(replica));
         Map<String, Long> stalenessMillis = new TreeMap<>();
         SortedSet<String> behind = new TreeSet<>();
         regions.forEach((region, nodes) -> {
@@ -121,16 +126,18 @@ final class ShardViews {
             long lag = 0;
             for (Map.Entry<ReplicaId, HybridTimestamp> node : nodes.entrySet()) {
                 if (node.getKey().equals(witness) || !isGone(node.getKey(), witness, own, shards)) {
-                    lag = Math.max(
-                            lag,
-                            TimeUnit.MICROSECONDS.toMillis(
-                                    nowMicros - node.getValue().micros()));
+                    boolean hasReported = !node.getValue().equals(HybridTimestamp.ZERO);
+                    long sinceMicros = hasReported
+                            ? node.getValue().micros()
+                            : awaitedSinceMicros.computeIfAbsent(node.getKey(), first -> nowMicros);
+                    long age = TimeUnit.MICROSECONDS.toMillis(nowMicros - sinceMicros);
+                    lag = Math.max(lag, age);
+                    if (!hasReported || age > BEHIND_MILLIS) {
+                        behind.add(region);
+                    }
                 }
             }
-            if (lag > BEHIND_MILLIS) {
-                behind.add(region);
-            }
-            if (!own || lag > BEHIND_MILLIS) {
+            if (!own || behind.contains(region)) {
                 stalenessMillis.put(region, lag);
             }
         });

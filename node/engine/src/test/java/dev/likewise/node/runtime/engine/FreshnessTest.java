@@ -65,11 +65,13 @@ class FreshnessTest {
     }
 
     @Test
-    void memberThatNeverReportedKeepsAsOfAtTheEpoch() {
+    void memberThatNeverReportedLeavesAsOfUnknownAndIsStaleSinceItWasMissed() {
         views.publish(view(0, ago(0), Map.of()));
         views.publish(view(1, ago(0), Map.of()));
 
         assertThat(freshness(US).asOf()).isEqualTo(Instant.EPOCH);
+        assertThat(freshness(US).knownAsOf()).isEmpty();
+        assertThat(freshness(US).stalenessMillis().get("us")).isBetween(0L, 60_000L);
         assertThat(freshness(US).behind()).containsExactly("us");
     }
 

@@ -105,7 +105,7 @@ final class PageRoutes {
             long count,
             List<CommentResponse> comments,
             Optional<String> nextCursor,
-            Instant asOf,
+            Optional<Instant> asOf,
             Set<String> behind) {}
 
     PageRoutes(SharedServices shared, Rankings rankings) {
@@ -209,7 +209,7 @@ final class PageRoutes {
                 discussion.count(subject),
                 CommentResponse.of(discussion, rows),
                 next.map(position -> cursors.encode(list, position.toBytes())),
-                freshness.asOf(),
+                freshness.knownAsOf(),
                 freshness.behind());
         return discussion.viewer() == null
                 ? Responses.ok(Responses.PUBLIC, page)

@@ -86,7 +86,7 @@ public final class TrendingRoute implements Route {
                 visible.stream().map(trend -> entry(trend, hidesCounts)).toList(),
                 trends.until(),
                 trends.complete(),
-                freshness.asOf(),
+                freshness.knownAsOf(),
                 List.copyOf(freshness.behind()));
         return Response.of(HttpResponseStatus.OK, Responses.PRIVATE, Json.bytes(body));
     }
@@ -115,7 +115,7 @@ public final class TrendingRoute implements Route {
     }
 
     private record TrendingResponse(
-            List<TrendingPost> posts, Instant until, boolean complete, Instant asOf, List<String> behind) {}
+            List<TrendingPost> posts, Instant until, boolean complete, Optional<Instant> asOf, List<String> behind) {}
 
     private record TrendingPost(
             String post,

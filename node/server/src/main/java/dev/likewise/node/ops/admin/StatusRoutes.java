@@ -118,7 +118,7 @@ public final class StatusRoutes implements Feature {
                 view.warnings(),
                 view.placement().shards(),
                 view.placement().spread(),
-                freshness.asOf(),
+                freshness.knownAsOf(),
                 List.copyOf(freshness.behind()),
                 new TreeMap<>(freshness.stalenessMillis()),
                 new NodeStatus.Links(links("up"), links("down"), links("rejected")),

@@ -101,7 +101,8 @@ class BlocksTest extends SingleNodeFixture {
                         + response.response()
                                 .body()
                                 .replaceAll("[0-9a-f]{8}-[0-9a-f-]{27}", "ID")
-                                .replaceAll("\"(at|edited_at|as_of|version)\":\"[^\"]*\"", "$1"))
+                                .replaceAll("\"(at|edited_at|as_of|version)\":\"[^\"]*\"", "$1")
+                                .replace("\"as_of\":null", "as_of"))
                 .toList();
     }
 

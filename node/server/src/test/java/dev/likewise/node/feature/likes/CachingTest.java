@@ -36,12 +36,16 @@ public class CachingTest {
     @ValueSource(strings = {"/v1/posts/p/likes", "/v1/likes?posts=p", "/v1/likes?posts=p&user=u"})
     void countsReportTheirFreshness(String path) {
         running.setFreshness(
-                new Freshness(Instant.parse("1970-01-01T00:00:00Z"), new TreeSet<>(List.of("ap", "eu")), Map.of()));
+                new Freshness(Instant.parse("2026-01-01T00:00:00Z"), new TreeSet<>(List.of("ap", "eu")), Map.of()));
 
         String body = running.get(path).body();
 
-        assertThat(TestJson.at(body, "as_of")).isEqualTo("1970-01-01T00:00:00.000Z");
+        assertThat(TestJson.at(body, "as_of")).isEqualTo("2026-01-01T00:00:00.000Z");
         assertThat(TestJson.at(body, "behind")).isEqualTo(List.of("ap", "eu"));
+
+        running.setFreshness(new Freshness(Instant.EPOCH, new TreeSet<>(), Map.of()));
+
+        assertThat(running.get(path).body()).contains("\"as_of\":null,");
     }
 
     @ParameterizedTest

@@ -108,7 +108,7 @@ function makeFacts() {
         ["Version", status.version],
         ["Uptime", duration(status.uptime_ms)],
         ["Write durability", `${disks(status.durability)} (acks ${status.acks})`],
-        ["Has all writes up to", status.as_of.slice(0, 19).replace("T", " ") + " UTC"],
+        ["Has all writes up to", status.as_of ? status.as_of.slice(0, 19).replace("T", " ") + " UTC" : "unknown"],
         ["Members", counts({ active: status.members.active - away, away, retired: status.members.retired })],
         ["Delta logs", `${bytes(metrics.sum("likewise_log_bytes") ?? 0)} of ${bytes(metrics.sum("likewise_log_limit_bytes") ?? 0)}`],
         ["Tombstones", counts({ kept: status.tombstones.live, purged: status.tombstones.purged })],

@@ -16,7 +16,7 @@ export function makeReplication() {
     show(status, peers, metrics) {
       fill(links.body, [...peers].sort((a, b) => (a.state === "up") - (b.state === "up")).map(linkRow));
       links.element.hidden = peers.length === 0;
-      text(stale, status.behind.map((region) => `Counts on this node may lack the writes of ${region} from the last ${duration(status.staleness_ms[region])}.`).join(" "));
+      text(stale, status.behind.map((region) => `Counts on this node may lack the writes of ${region}${status.as_of ? ` from the last ${duration(status.staleness_ms[region])}` : ""}.`).join(" "));
       text(notes, notesOf(status, peers, metrics).join(" "));
     },
   };

@@ -5609,7 +5609,9 @@ components:
           description: The time of the cutover that committed the cell, since the Unix epoch; otherwise 0.
           type: integer
         clusters:
-          description: The ids of the clusters that have held a committed cell's data, ending with the current one.
+          description: >-
+            The ids of the clusters that have held a committed cell's data, ending with the current one. For the first
+            cell, they begin with the cluster that has founded the installation.
           type: array
           items:
             type: string
@@ -5775,11 +5777,9 @@ components:
       additionalProperties: false
       properties:
         allow_empty:
-          description: Whether to proceed although the node has no data of the cell.
-          type: boolean
-          default: false
-        reveal_hidden:
-          description: Whether to do so even for the first cell, which makes hidden counts public and lifts all blocks.
+          description: >-
+            Whether to proceed although the node has no data of the cell. For the first cell, this makes hidden counts
+            public and lifts all blocks.
           type: boolean
           default: false
     SavedWrites:

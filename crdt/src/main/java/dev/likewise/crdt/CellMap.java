@@ -74,7 +74,8 @@ public final class CellMap {
      * @param from the first position of the cell's user range
      * @param urls the admin ports of the cell's nodes, each {@code http[s]://host:port}
      * @param clusters for a committed cell, the {@link ClusterId} of each cluster that has held its data, ending with
-     *     the one that does now; otherwise empty. Only a recovery adds to them.
+     *     the one that does now; otherwise empty. Only a recovery adds to them. Those of the first cell begin with
+     *     the founder of the {@linkplain #installation installation}.
      * @param voters for a cell that a split has committed, the ids of the members at the cutover, whose writes had all
      *     reached both halves; otherwise empty
      * @param cutoverMicros the time of that cutover, in microseconds since the Unix epoch; otherwise 0
@@ -281,14 +282,31 @@ public final class CellMap {
         return entry(name).map(CellAssignment::cluster).orElse(ClusterId.NONE);
     }
 
-    /** Returns the first cluster of the first cell, which never changes and therefore identifies the installation. */
+    /** Returns the cluster that has founded the installation. Maps of different installations are kept apart. */
     public ClusterId installation() {
+        return clustersOfFirstCell().findFirst().orElse(ClusterId.NONE);
+    }
+
+    /** Returns the map of a new installation, in which a cluster has recovered the first cell of this one. */
+    public CellMap refoundedBy(ClusterId cluster) {
+        CellAssignment old = entry(cellOf(0).name()).orElseThrow();
+        List<String> clusters = new ArrayList<>(old.clusters());
+        clusters.add(0, cluster.toString());
+        clusters.add(cluster.toString());
+        return with(old.next(old.stage(), old.urls(), clusters));
+    }
+
+    /** Returns whether this installation was {@linkplain #refoundedBy refounded} from that of another map. */
+    public boolean descendsFrom(CellMap other) {
+        return !installation().equals(other.installation())
+                && clustersOfFirstCell().anyMatch(other.installation()::equals);
+    }
+
+    private Stream<ClusterId> clustersOfFirstCell() {
         return entries.stream()
                 .filter(entry -> entry.from() == 0)
                 .flatMap(entry -> entry.clusters().stream())
-                .findFirst()
-                .map(ClusterId::parse)
-                .orElse(ClusterId.NONE);
+                .map(ClusterId::parse);
     }
 
     /**

@@ -40,6 +40,21 @@ class CellMapTest {
     }
 
     @Test
+    void refoundedMapIsOfAnotherInstallationThatDescendsFromTheOldOne() {
+        ClusterId live = ClusterId.foundedBy(ReplicaId.parse("eu/live/a"));
+        ClusterId copy = ClusterId.foundedBy(ReplicaId.parse("eu/copy/a"));
+        CellMap old = CellMap.even(Map.of("a", List.of(), "b", List.of()), cell -> live);
+
+        CellMap refounded = old.refoundedBy(copy);
+
+        assertThat(List.of(refounded.installation(), refounded.clusterOf("a"))).containsOnly(copy);
+        assertThat(refounded.descendsFrom(old)).isTrue();
+        assertThat(old.descendsFrom(refounded)).isFalse();
+        assertThat(old.withCluster("a", copy).descendsFrom(old)).isFalse();
+        assertThat(CellMap.merge(old, refounded)).isEqualTo(refounded);
+    }
+
+    @Test
     void theOrderOfMergesDoesNotMatterAndEachUserHasOneCell() {
         Random random = new Random(1);
         for (int round = 0; round < 2_000; round++) {

@@ -264,14 +264,9 @@ public abstract class SplitCommand extends ClientCommand {
         @Option(
                 names = "--allow-empty",
                 description = "Proceed although the node has no data of the cell, giving up the likes, relations and"
-                        + " settings of its users. The first cell also needs --reveal-hidden.")
+                        + " settings of its users. For the first cell, this also gives up the comments, blocks,"
+                        + " base counts and post settings of all users, so every hidden count becomes public.")
         boolean allowEmpty;
-
-        @Option(
-                names = "--reveal-hidden",
-                description = "With --allow-empty on the first cell, also give up the comments, blocks, base counts and"
-                        + " post settings of all users. Every hidden count becomes public.")
-        boolean revealHidden;
 
         @Mixin
         Confirmation confirmation;
@@ -289,9 +284,8 @@ public abstract class SplitCommand extends ClientCommand {
                 return ExitCode.OK;
             }
             confirmation.require(shell, describe, cell, "nothing was recovered");
-            SavedWrites saved = node.withTimeout(timeoutOr(TIMEOUT))
-                    .recoverCell(allowEmpty, revealHidden)
-                    .value();
+            SavedWrites saved =
+                    node.withTimeout(timeoutOr(TIMEOUT)).recoverCell(allowEmpty).value();
             if (saved.importable() > 0) {
                 output.warning("saved " + saved.importable()
                         + " writes that other cells may lack. To deliver them, run on the node's machine: likewise import "

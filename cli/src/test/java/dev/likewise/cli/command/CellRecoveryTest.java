@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.Main;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
@@ -240,14 +241,11 @@ class CellRecoveryTest {
         TestCluster.tap(b, "new", moved.get(0), true).join();
         gateway.close();
         Node restored = restoreA();
-        // Nothing tells this gateway that cell b exists.
-        gateway = cells.start(listing(restored));
-        awaitRecovery(restored);
-        await().until(() -> gateway.status().isHealthy());
-        moved.forEach(user -> succeeds("like", "new", "--user", user, "--url", url()));
-        succeeds("unlike", "new", "--user", moved.get(0), "--url", url());
+        // Nothing tells this node that cell b exists.
+        await().until(() -> restored.view().notReady().isEmpty());
+        moved.forEach(user -> TestCluster.tap(restored, "new", user, true).join());
+        TestCluster.tap(restored, "new", moved.get(0), false).join();
         TestCluster.tap(b, "new", moved.get(1), false).join();
-        gateway.close();
         gateway = cells.start(both);
         await().until(() -> restored.view().health().danger() == Health.Danger.AT_RISK
                 && restored.view().notReady().isPresent());
@@ -280,6 +278,140 @@ class CellRecoveryTest {
         assertThat(tester.status().ready()).isFalse();
         assertThat(TestCluster.total(spare)).isEqualTo(TestCluster.total(a));
         awaitAllLikes(a, b);
+    }
+
+    /** Backs up a node, and returns the settings of a restored copy of it at another address. */
+    private NodeConfig copyOf(Node node) {
+        String name = node.view().self().node();
+        succeeds("backup", "of-" + name, "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(node));
+        NodeConfig config =
+                replacements.config("eu", name).with("cell", node.cell().name());
+        restore("of-" + name, config);
+        return config;
+    }
+
+    private long countAt(Gateway at, String post) {
+        String url = "http://127.0.0.1:" + at.httpAddress().getPort();
+        return Long.parseLong(succeeds("count", post, "-q", "--url", url).out().strip());
+    }
+
+    /** Production is stopped during the rehearsal, which to the rehearsal is the same as a firewall. */
+    @Test
+    void rehearsedRecoveryThatReachesProductionChangesNothingThere() {
+        split();
+        List<NodeConfig> copies = List.of(copyOf(a), copyOf(b));
+        GatewayConfig production = listing(a, b);
+        CellMap before = gateway.map();
+        NodeConfig ofA = nodes.config("eu")
+                .with("cell", "a")
+                .with("admin", "127.0.0.1:" + a.adminAddress().getPort())
+                .with("peer", new String[0]);
+        NodeConfig ofB = stopB();
+        nodes.stop("eu");
+        Node copyOfA = replacements.start(copies.get(0));
+        Gateway first = cells.start(listing(copyOfA));
+        await().untilAsserted(() -> assertThat(recover(copyOfA).err()).contains("start or restore a node of each"));
+        first.close();
+        Node copyOfB = replacements.start(copies.get(1));
+        Gateway tester = cells.start(listing(copyOfA, copyOfB));
+        await().untilAsserted(() -> assertThat(recover(copyOfB).err()).contains("recover cell a first"));
+        awaitRecovery(copyOfA);
+        awaitRecovery(copyOfB);
+        await().until(() -> tester.status().reachesAllCells());
+        String testerUrl = "http://127.0.0.1:" + tester.httpAddress().getPort();
+        succeeds("like", "test", "--user", usersOf("b").get(0), "--url", testerUrl);
+
+        a = nodes.start(ofA);
+        b = nodes.start(ofB);
+
+        await().until(() ->
+                Stream.of(a, b).allMatch(node -> node.cell().mismatch().isPresent()));
+        awaitAllLikes(a, b);
+        Gateway restarted = cells.gateway(production);
+        for (Gateway each : List.of(gateway, restarted)) {
+            await().during(Duration.ofSeconds(2)).until(() -> countAt(each, "p0") == LIKES / 5);
+            assertThat(countAt(each, "test")).isZero();
+        }
+        assertThat(List.of(
+                        gateway.map(), restarted.map(), a.cell().map(), b.cell().map()))
+                .containsOnly(before);
+        assertThat(countAt(tester, "test")).isOne();
+        for (Node node : List.of(a, b)) {
+            await().untilAsserted(() -> assertThat(node.view().health().toString())
+                    .contains("If they are a test, stop that gateway")
+                    .doesNotContain("cells recover", "cluster join", "AT_RISK"));
+        }
+
+        tester.close();
+
+        await().until(() ->
+                Stream.of(a, b).allMatch(node -> node.view().health().danger() == Health.Danger.SAFE));
+    }
+
+    @Test
+    void runningGatewayServesAgainAfterAllCellsAreRecovered() {
+        split();
+        NodeConfig ofA = copyOf(a).with("admin", "127.0.0.1:" + a.adminAddress().getPort());
+        NodeConfig ofB = copyOf(b).with("admin", "127.0.0.1:" + b.adminAddress().getPort());
+        nodes.stop("eu");
+        nodes.stop("eu-b");
+        Node restoredA = replacements.start(ofA);
+        Node restoredB = replacements.start(ofB);
+
+        awaitRecovery(restoredA);
+        awaitRecovery(restoredB);
+
+        awaitAllLikes(restoredA, restoredB);
+        gateway = cells.gateway(listing(restoredA, restoredB));
+        awaitAllLikes(restoredA, restoredB);
+    }
+
+    private record Sides(Node recovered, Node survivor) {}
+
+    /** Recovers the only cell, and then starts its old node, which has a like that the backup lacks. */
+    private Sides recoverOnlyCellAndStartSurvivor() {
+        nodes.stop("eu-b");
+        TestCluster.tap(a, "late", "ann", true).join();
+        NodeConfig ofA = nodes.config("eu").with("cell", "a");
+        Node restored = restoreA();
+        awaitRecovery(restored);
+        Node added = replacements.start(replacements.config("us").with("cell", "a"));
+        await().until(() -> added.view().notReady().isEmpty());
+        gateway = cells.start(listing(restored, added));
+        await().until(() -> gateway.status().isHealthy());
+        replacements.stop("eu");
+        return new Sides(added, nodes.start(ofA.with("peer", gossip(added))));
+    }
+
+    @Test
+    void survivorOfTheOnlyCellIsNotUsedUntilItJoins() {
+        Sides sides = recoverOnlyCellAndStartSurvivor();
+        assertThat(countAt(gateway, "late")).isZero();
+
+        String recovered = clusterOf(sides.recovered());
+        await().untilAsserted(
+                        () -> succeeds("cluster", "join", recovered, "--yes", "--admin", admin(sides.survivor())));
+
+        await().ignoreExceptions().until(() -> countAt(gateway, "late") == 1 && countAt(gateway, "p0") == LIKES / 5);
+        assertThat(sides.survivor().cell().map()).isEqualTo(gateway.map());
+    }
+
+    @Test
+    void gatewayIsToldToRestartWhenTheRecoveredCellHasJoinedTheSurvivor() {
+        Sides sides = recoverOnlyCellAndStartSurvivor();
+        CellMap before = sides.survivor().cell().map();
+        succeeds("like", "late", "--user", "bob", "--url", url());
+
+        String old = clusterOf(sides.survivor());
+        await().untilAsserted(() -> succeeds("cluster", "join", old, "--yes", "--admin", admin(sides.recovered())));
+
+        await().untilAsserted(
+                        () -> assertThat(gateway.status().settingMismatches().toString())
+                                .contains("joined this cluster, restart it"));
+        gateway.close();
+        gateway = cells.start(listing(sides.recovered()));
+        await().ignoreExceptions().until(() -> countAt(gateway, "late") == 2 && countAt(gateway, "p0") == LIKES / 5);
+        assertThat(gateway.map()).isEqualTo(before);
     }
 
     @Test
@@ -396,10 +528,12 @@ class CellRecoveryTest {
         await().untilAsserted(() ->
                 assertThat(gateway.status().reasons().toString()).contains("does not have the data of cell a"));
 
-        CommandRun run = CommandRun.withNodes("cells", "recover", "--allow-empty", "--yes", "--admin", admin(empty));
+        gateway.close();
+        gateway = cells.start(listing(empty, b));
 
-        assertThat(run.err()).contains("hidden count would become public", "blocks", "--allow-empty --reveal-hidden");
-        succeeds("cells", "recover", "--allow-empty", "--reveal-hidden", "--yes", "--admin", admin(empty));
+        await().untilAsserted(() -> assertThat(recover(empty).err())
+                .contains("hidden count would become public", "blocks", "--allow-empty"));
+        succeeds("cells", "recover", "--allow-empty", "--yes", "--admin", admin(empty));
         await().until(() -> gateway.status().isHealthy());
         assertThat(succeeds("count", "p0", "--json", "--url", url()).out())
                 .contains("\"count\":" + TestCluster.count(b, "p0"));

@@ -318,13 +318,11 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Makes the node's cluster replace its lost cell. Poll {@link #split}.
      *
-     * @param allowEmpty whether to proceed without any data of the cell
-     * @param revealHidden whether the first cell may do so too, which makes all hidden counts public
+     * @param allowEmpty whether to proceed without any data of the cell. For the first cell, that makes all
+     *     hidden counts public.
      */
-    public NodeResponse<SavedWrites> recoverCell(boolean allowEmpty, boolean revealHidden) {
-        return port.call(
-                post("cells:recover", Map.of("allow_empty", allowEmpty, "reveal_hidden", revealHidden)),
-                SavedWrites.class);
+    public NodeResponse<SavedWrites> recoverCell(boolean allowEmpty) {
+        return port.call(post("cells:recover", Map.of("allow_empty", allowEmpty)), SavedWrites.class);
     }
 
     /** Injects a fault into the links to a region, a node or a replica. Requires the setting {@code chaos}. */

@@ -67,7 +67,7 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
         if (map.entry(first.name())
                         .orElseThrow()
                         .clusters()
-                        .indexOf(members.cluster().toString())
+                        .lastIndexOf(members.cluster().toString())
                 != 0) {
             throw new IllegalStateException(describeOtherCluster(map));
         }
@@ -84,11 +84,29 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
      *
      * @param isCellServed whether the gateway reaches a node that has the current data of the receiver's cell
      */
-    public record Offer(CellMap map, boolean isCellServed) {}
+    public record Offer(CellMap map, boolean isCellServed, OtherCells otherCells) {
+        /** Returns whether a node that has both offers bases a recovery on this one. */
+        public boolean supersedes(Offer earlier) {
+            return otherCells.compareTo(earlier.otherCells) >= 0;
+        }
+    }
+
+    /** What a gateway finds of its installation, from the weakest evidence to the strongest. */
+    public enum OtherCells {
+        /** It reaches no node with current data, and some cell not at all. */
+        UNKNOWN,
+        /** It reaches a node of every cell, and none has current data. */
+        LOST,
+        /** It serves the installation, and reaches a node with current data. */
+        RUNNING
+    }
 
     /**
      * Returns the table after an operator has declared that this cluster replaces its lost cell. The map then names this
      * cluster, which keeps only the users of that cell.
+     *
+     * <p>The cluster enters an installation only while a running cell of it is in reach. Without one, a disaster looks
+     * like a rehearsal behind a firewall, so the first cell founds a new installation, which the old one ignores.
      *
      * @param offer what gateways have recently sent. The map in a backup may be outdated, and only a gateway can tell
      *     whether the cell is lost.
@@ -101,7 +119,7 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
             throw new IllegalStateException("this node has the data of " + state + " and needs no recovery. To replace"
                     + " that data, start it with an empty directory");
         }
-        Offer latest = offer.filter(any -> !isOfAnotherInstallation(any.map()))
+        Offer latest = offer.filter(any -> mayRecoverInto(any.map()))
                 .orElseThrow(
                         () -> new IllegalStateException(
                                 "no gateway has sent this node a cell map; give a gateway --cell-url " + cell
@@ -119,8 +137,29 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
                     + map.clusterOf(name) + ". To replace its data with that of this node's cluster "
                     + members.cluster() + ", stop all its nodes first");
         }
-        return members.with(
-                new CellState(map.withCluster(name, members.cluster()), cell, state.initial(), state.counted(), range));
+        CellMap recovered = latest.otherCells() == OtherCells.RUNNING
+                ? map.withCluster(name, members.cluster())
+                : refound(map, name, latest.otherCells());
+        return members.with(new CellState(recovered, cell, state.initial(), state.counted(), range));
+    }
+
+    private CellMap refound(CellMap map, String name, OtherCells otherCells) {
+        if (otherCells == OtherCells.UNKNOWN && map.committed().cells().size() > 1) {
+            throw new IllegalStateException("no gateway that reaches this node uses another cell. List every cell in"
+                    + " a gateway's cell-url, and start or restore a node of each. A backup can be tested without"
+                    + " this command");
+        }
+        if (!map.cellOf(0).name().equals(name)) {
+            throw new IllegalStateException(
+                    "all cells are lost, so recover cell " + map.cellOf(0).name() + " first");
+        }
+        return map.refoundedBy(members.cluster());
+    }
+
+    /** Returns whether the node is of a map's installation, or has outdated data of one that it descends from. */
+    public boolean mayRecoverInto(CellMap map) {
+        return !isOfAnotherInstallation(map)
+                || (!isCurrent() && map.descendsFrom(members.cell().map()));
     }
 
     /**
@@ -195,9 +234,15 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
     }
 
     String describeOtherInstallation(CellMap map) {
+        if (mayRecoverInto(map)) {
+            return describeOtherCluster(map);
+        }
         return "the gateway belongs to another installation (" + map.installation() + ") than the node ("
                 + members.cell().map().installation() + "), which has the data of " + members.cell()
-                + "; correct that gateway's cell-url, and restart it";
+                + (map.descendsFrom(members.cell().map())
+                        ? "; the gateway serves recovered cells, and does not use this node. If they are a test, stop"
+                                + " that gateway. If their nodes have since joined this cluster, restart it"
+                        : "; correct that gateway's cell-url, and restart it");
     }
 
     /** Returns the committed cell whose data the node should have, which for a node of a new cell is its host. */
@@ -226,8 +271,8 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
         }
         return "the node does not have the data of cell " + cell + " (cluster " + owner + "), because its cluster "
                 + members.cluster() + " " + origin
-                + ". If the cell has a node left, give this one a --peer there, and run 'likewise cluster join " + owner
-                + "'. If the cell is lost, "
+                + ". If this is a test, do nothing. To add its writes to the running cell, give it a --peer there, and"
+                + " run 'likewise cluster join " + owner + "'. If every node of the cell is lost, "
                 + (members.cell().isNone() ? "restore a backup or import the archive, and " : "")
                 + "run 'likewise cells recover'";
     }

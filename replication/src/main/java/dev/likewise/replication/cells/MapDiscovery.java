@@ -2,7 +2,9 @@ package dev.likewise.replication.cells;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.ClusterId;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.cells.CellIdentity.Offer;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides which cell map a gateway uses (ADR 0050). A gateway stores nothing, so after a start it has only its settings
@@ -59,6 +62,7 @@ public final class MapDiscovery {
                     : witnesses.get(witnesses.firstKey()).map().committed();
         }
         if (reported.isComplete()) {
+            followRecovery();
             nodes.values().forEach(node -> reported = node.mergeInto(reported));
         }
         hasTriedAll = urls().stream().noneMatch(isUntried);
@@ -69,6 +73,21 @@ public final class MapDiscovery {
                     && doubt.isEmpty()
                     && witnesses.values().stream().anyMatch(node -> node.isInClusterOfCell(reported));
         }
+    }
+
+    /** Moves to an installation that a recovery has founded, but never away from a cell that is running. */
+    private void followRecovery() {
+        if (current().findAny().isEmpty()) {
+            nodes.values().stream()
+                    .filter(node -> node.identity().isCurrent() && node.map().descendsFrom(reported))
+                    .findFirst()
+                    .ifPresent(node -> reported = CellMap.merge(reported, node.map()));
+        }
+    }
+
+    /** Returns the connected nodes that have the current data of a cell. */
+    private Stream<CellNode> current() {
+        return nodes.values().stream().filter(node -> node.identity().isCurrent() && node.hasDataOfCell(reported));
     }
 
     /** Returns the connected nodes whose URLs are in the settings. */
@@ -83,13 +102,13 @@ public final class MapDiscovery {
     }
 
     private Optional<String> findDoubt(NavigableMap<String, CellNode> witnesses) {
-        if (!witnesses.values().stream().allMatch(this::isOfInstallation)) {
+        if (!witnesses.values().stream().allMatch(node -> node.identity().mayRecoverInto(reported))) {
             List<String> sides = witnesses.entrySet().stream()
                     .map(one -> one.getKey() + " to " + one.getValue().map().installation())
                     .toList();
             return Optional.of("the nodes belong to different installations (" + String.join(", ", sides)
-                    + "); correct cell-url. If a node was reinstalled empty, export its likes, empty it again, and"
-                    + " recover its cell");
+                    + "); correct cell-url, or stop the nodes of one. To keep the likes of such a node, export them"
+                    + " first, and import them once its cell is served");
         }
         return configured.keySet().stream()
                 .filter(cell -> reported.rangeOf(cell).isEmpty()
@@ -121,21 +140,26 @@ public final class MapDiscovery {
                     && node.needs(reported)
                     && doubt.isEmpty()
                     && (hasTriedAll || (confirmed && node.hasDataOfCell(reported)))) {
-                offers.put(url, new Offer(reported, isServed(node.identity().expectedCell(reported))));
+                offers.put(url, new Offer(reported, isServed(node.identity().expectedCell(reported)), otherCells()));
             }
         });
         return offers;
     }
 
     private boolean isServed(String cell) {
-        return nodes.values().stream()
-                .anyMatch(node -> node.ready()
-                        && node.identity().isCurrent()
-                        && node.hasDataOfCell(reported)
-                        && node.members()
-                                .cell()
-                                .held()
-                                .equals(reported.committed().rangeOf(cell)));
+        UserRange users = reported.committed().rangeOf(cell);
+        return current()
+                .anyMatch(node -> node.ready() && node.members().cell().held().equals(users));
+    }
+
+    private OtherCells otherCells() {
+        if (current().findAny().isPresent()) {
+            return confirmed ? OtherCells.RUNNING : OtherCells.UNKNOWN;
+        }
+        boolean reachesAll = reported.committed().cells().stream()
+                .allMatch(cell -> nodes.values().stream()
+                        .anyMatch(node -> node.cellIn(reported).equals(cell.name())));
+        return reachesAll ? OtherCells.LOST : OtherCells.UNKNOWN;
     }
 
     /** Returns whether every URL has been tried, and no node has a map. */

@@ -251,9 +251,22 @@ final class CellInvariants implements World.Checker {
 
     /** Called when a node has stored a member table. */
     void stored(SimNode node, MemberTable table) {
+        if (world.cells.isInProduction(node)) {
+            checkNoRehearsal(table.cell().map(), node.id.toString());
+        }
         for (CellAssignment entry : table.cell().map().entries()) {
             if (entry.voters().contains(node.id.toString()) && cutovers.add(List.of(entry.name(), entry.voters()))) {
                 checkCutover(entry, table.cell());
+            }
+        }
+    }
+
+    private void checkNoRehearsal(CellMap map, String holder) {
+        for (CellAssignment entry : map.entries()) {
+            if (world.cells.hasRehearsed(entry.cluster())) {
+                throw new InvariantViolation(
+                        "a rehearsed recovery never replaces a cell in production",
+                        holder + " gives cell " + entry.name() + " to the copy " + entry.cluster());
             }
         }
     }
@@ -366,6 +379,12 @@ final class CellInvariants implements World.Checker {
 
     /** Checks a gateway that has just read the status of all nodes. */
     void checkGateway(SimGateway gateway) {
+        checkNoRehearsal(gateway.map(), "a gateway");
+        if (gateway.map().isComplete() && !world.cells.hasFounded(gateway.map().installation())) {
+            throw new InvariantViolation(
+                    "a gateway serves only an installation that an operator has founded",
+                    "its map is " + gateway.map());
+        }
         OptionalLong count = gateway.count(QUIET);
         if (gateway.isHealthy() && count.isEmpty()) {
             throw new InvariantViolation(

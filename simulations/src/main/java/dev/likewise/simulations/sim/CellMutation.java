@@ -8,9 +8,11 @@ import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.stability.Stability;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +84,27 @@ enum CellMutation implements Mutation {
         @Override
         public boolean isCellServed(boolean correct) {
             return false;
+        }
+    },
+    /** A cell that is recovered without a running cell in reach stays in the installation of its backup. */
+    REHEARSAL_KEEPS_INSTALLATION(Detector.scenario("rehearsal-reaches-production")) {
+        @Override
+        public OtherCells otherCells(OtherCells correct) {
+            return OtherCells.RUNNING;
+        }
+    },
+    /** A gateway follows a recovery into a new installation although it reaches a running cell. */
+    GATEWAY_LEAVES_RUNNING_CELL(Detector.scenario("rehearsal-reaches-production")) {
+        @Override
+        public CellMap mapAtGateway(CellMap correct, CellNode node) {
+            return node.map().descendsFrom(correct) ? CellMap.merge(correct, node.map()) : correct;
+        }
+    },
+    /** A node that has lost its disk founds a cluster by itself, which a gateway takes for a new installation. */
+    EMPTY_NODE_FOUNDS_INSTALLATION(Detector.scenario("gateway-lists-only-empty-nodes")) {
+        @Override
+        public StartMode startModeOfEmptyCellNode(StartMode correct) {
+            return correct == StartMode.JOINING ? StartMode.INITIALIZED : correct;
         }
     },
     /** A gateway that has restarted uses a map although its settings list a cell that the map lacks. */

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.PendingWrite;
@@ -45,7 +46,15 @@ final class CellOperator {
     private final List<DiskImage> backups = new ArrayList<>();
     private final Set<ReplicaId> bootstrappedAgain = new HashSet<>();
 
-    /** The first map, which tells this installation from one that a gateway may create on empty nodes. */
+    /** The clusters that the operator has founded or recovered on purpose, outside a rehearsal. */
+    private final Set<ClusterId> founded = new HashSet<>();
+
+    /** The restored copies on which the operator has rehearsed a recovery. */
+    private final Set<ClusterId> rehearsed = new HashSet<>();
+
+    private final List<SimGateway> rehearsalGateways = new ArrayList<>();
+
+    /** The first map of this installation, which tells it from one that a gateway may create on empty nodes. */
     private CellMap firstMap = CellMap.EMPTY;
 
     CellOperator(World world, SeededRandom random) {
@@ -67,9 +76,15 @@ final class CellOperator {
 
     /** Returns a machine of a region that no cell uses, if there is one. */
     Optional<SimNode> spare(int region) {
-        return world.regionOf(world.node(region)).stream()
-                .filter(node -> node.isAbsent() && intended.values().stream().noneMatch(nodes -> nodes.contains(node)))
-                .findFirst();
+        return world.regionOf(world.node(region)).stream().filter(this::isSpare).findFirst();
+    }
+
+    private boolean isSpare(SimNode node) {
+        return node.isAbsent() && !isInProduction(node);
+    }
+
+    boolean isInProduction(SimNode node) {
+        return intended.values().stream().anyMatch(nodes -> nodes.contains(node));
     }
 
     List<SimNode> running() {
@@ -82,6 +97,19 @@ final class CellOperator {
 
     boolean isOfInstallation(CellMap map) {
         return map.isComplete() && map.installation().equals(firstMap.installation());
+    }
+
+    /** Whether a map is of this installation, or of one that the operator has recovered it from. */
+    boolean isOfThisOrFormerInstallation(CellMap map) {
+        return isOfInstallation(map) || (map.isComplete() && firstMap.descendsFrom(map));
+    }
+
+    boolean hasFounded(ClusterId cluster) {
+        return founded.contains(cluster);
+    }
+
+    boolean hasRehearsed(ClusterId cluster) {
+        return rehearsed.contains(cluster);
     }
 
     /** Returns the merge of this installation's maps on all disks and gateways. */
@@ -162,8 +190,56 @@ final class CellOperator {
         }
         world.counters.increment(Counter.CELLS_RECOVERED);
         invariants.replacedCell();
+        founded.add(at.cluster());
+        CellMap recovered = at.process().members().cell().map();
+        if (recovered.descendsFrom(firstMap)) {
+            firstMap = recovered;
+        }
         invariants.savedByRecovery(at, before);
         return true;
+    }
+
+    /**
+     * Restores backups on spare machines behind a firewall, and recovers their cells for as long as it is closed.
+     *
+     * @param listsProduction whether the gateway of the rehearsal also has the URLs of the production gateways
+     * @return that gateway; clearing its {@link SimGateway#unreachable} opens the firewall
+     */
+    SimGateway rehearse(List<DiskImage> images, boolean listsProduction) {
+        SimGateway gateway = new SimGateway(world, random.split());
+        rehearsalGateways.add(gateway);
+        world.nodes.forEach(node -> gateway.unreachable.add(node.index));
+        if (listsProduction) {
+            gateway.configured.putAll(gateways.get(0).configured);
+        }
+        for (DiskImage image : images) {
+            String cell = image.store().members().cell().name();
+            world.nodes.stream().filter(this::isSpare).findFirst().ifPresent(node -> {
+                restore(node, image, cell, true);
+                rehearsed.add(node.cluster());
+                gateway.unreachable.remove(node.index);
+                gateway.configured.merge(
+                        cell,
+                        urls(List.of(node)),
+                        (old, own) -> Stream.concat(old.stream(), own.stream()).toList());
+                rehearseRecovery(node, node.id, gateway);
+            });
+        }
+        gateway.tick();
+        return gateway;
+    }
+
+    private void rehearseRecovery(SimNode node, ReplicaId copy, SimGateway gateway) {
+        world.time.afterMillis(random.between(100, 400), () -> {
+            if (!gateway.stopped && !gateway.unreachable.isEmpty() && node.process() != null && node.id.equals(copy)) {
+                node.process().cell.recover();
+                rehearseRecovery(node, copy, gateway);
+            }
+        });
+    }
+
+    void endRehearsals() {
+        rehearsalGateways.forEach(gateway -> gateway.stopped = true);
     }
 
     /** Writes likes directly to a node, which need not have a map. */
@@ -179,7 +255,10 @@ final class CellOperator {
     /** Starts a machine with an empty disk, after destroying any data that it has. */
     void startEmpty(SimNode node, String cell, List<SimNode> peers, StartMode mode) {
         lose(node);
-        node.provision(mode);
+        node.provision(world.mutation.startModeOfEmptyCellNode(mode));
+        if (mode != StartMode.JOINING) {
+            founded.add(ClusterId.foundedBy(node.id));
+        }
         if (mode == StartMode.BOOTSTRAP && !firstMap.equals(CellMap.EMPTY)) {
             bootstrappedAgain.add(node.id);
         }

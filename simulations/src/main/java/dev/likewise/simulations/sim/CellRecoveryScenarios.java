@@ -131,9 +131,77 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.converge();
     }
 
+    @Script("The only cell is restored and recovered behind a firewall, which then opens in both directions.")
+    void rehearsalReachesProduction() {
+        install("a");
+        rehearseAndOpenFirewall();
+    }
+
+    @Script("Both cells of a split are restored and recovered behind a firewall, which then opens.")
+    void rehearsalOfTwoCellsReachesProduction() {
+        install("a");
+        split("a", "b");
+        cells.configureGateways("b");
+        rehearseAndOpenFirewall();
+    }
+
+    private void rehearseAndOpenFirewall() {
+        await("the gateway serves all cells", gateway::isHealthy);
+        CellMap before = gateway.map();
+        SimGateway tester = cells.rehearse(
+                cells.cells().stream().map(cell -> cells.backUp(first(cell))).toList(), false);
+        await("the rehearsal serves all cells", tester::isHealthy);
+
+        tester.unreachable.clear();
+        cluster.run(2_000);
+        gateway.configured.putAll(tester.configured);
+        cluster.run(2_000);
+
+        cluster.require(
+                "production is unchanged", gateway.isHealthy() && gateway.map().equals(before));
+        cells.endRehearsals();
+        cluster.converge();
+    }
+
+    @Script("All cells are lost and restored. One gateway keeps running, and the other restarts.")
+    void allCellsAreRestored() {
+        install("a", "b");
+        List.of("a", "b").forEach(cell -> restore(cell, cells.backUp(first(cell))));
+        cells.gateways.get(1).restart();
+        cluster.run(2_000);
+        cluster.require("the first cell must be recovered first", !cells.recover(first("b")));
+
+        recover("a");
+        recover("b");
+
+        await("both gateways serve all cells", () -> cells.gateways.stream().allMatch(SimGateway::isHealthy));
+        awaitQuietCount();
+        cluster.converge();
+    }
+
+    @Script("All nodes lose their disks and restart with their usual settings, and so do the gateways.")
+    void gatewayListsOnlyEmptyNodes() {
+        install("a");
+        List<SimNode> nodes = cells.machinesOf("a");
+        DiskImage backup = cells.backUp(first("a"));
+        nodes.forEach(cells::lose);
+        cells.startEmpty(first("a"), "a", nodes, StartMode.JOINING);
+        cells.gateways.forEach(each -> {
+            each.configured.put("a", List.of(SimGateway.urlOf(first("a"))));
+            each.restart();
+        });
+        cluster.run(5_000);
+        cluster.require("the gateway is not ready", !gateway.map().isComplete());
+
+        restore("a", backup);
+        recover("a");
+        awaitQuietCount();
+        cluster.converge();
+    }
+
     @Script("A node of a lost cell returns after its recovery, and the operator follows each node's advice.")
     void survivorMeetsTheRecoveredCell() {
-        install("a");
+        install("a", "b");
         SimNode recovered = first("a");
         SimNode survivor = cells.machinesOf("a").get(1);
         DiskImage backup = cells.backUp(recovered);

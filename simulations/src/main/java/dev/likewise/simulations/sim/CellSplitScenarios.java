@@ -5,6 +5,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.cells.CellIdentity.Offer;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.ShardReader;
@@ -110,7 +111,8 @@ final class CellSplitScenarios extends CellSteps {
         CellMap committed = proposed.commit("b", first("a").process().members().active(), 1);
 
         for (CellMap forged : List.of(proposed, committed)) {
-            cells.machinesOf("a").forEach(node -> node.process().cell.mergeMap(new Offer(forged, true)));
+            cells.machinesOf("a")
+                    .forEach(node -> node.process().cell.mergeMap(new Offer(forged, true, OtherCells.RUNNING)));
             cluster.run(5_000);
         }
 

@@ -5,6 +5,7 @@ import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
+import dev.likewise.simulations.sim.SimNode.DiskImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -27,7 +28,8 @@ final class ClumsyOperator {
         ROLL_BACK,
         RETIRE_LIVE_NODE,
         NEEDLESS_RECOVERY,
-        WRONG_URL
+        WRONG_URL,
+        REHEARSAL
     }
 
     private final World world;
@@ -60,6 +62,7 @@ final class ClumsyOperator {
     /** Ends the routine work. A split that could not begin so far is not attempted again. */
     void stop() {
         stopped = true;
+        cells.endRehearsals();
     }
 
     /** Runs commands at any node, whether or not they have run before, and whether or not the last one has finished. */
@@ -111,7 +114,7 @@ final class ClumsyOperator {
     }
 
     private void backUp(SimNode node) {
-        if (!node.isJoining()) {
+        if (!node.isJoining() && !cells.hasRehearsed(node.cluster())) {
             cells.backUp(node);
         }
     }
@@ -153,7 +156,19 @@ final class ClumsyOperator {
                 gateway.configured.put(cell, List.of(SimGateway.urlOf(random.pick(others))));
                 gateway.restart();
             }
+            case REHEARSAL -> rehearse();
         }
+    }
+
+    /** Rehearses the recovery of all cells from backups of any age, and then opens the firewall. */
+    private void rehearse() {
+        List<DiskImage> images = cells.cells().stream()
+                .flatMap(cell ->
+                        any(cells.backups(backup ->
+                                        backup.store().members().cell().name().equals(cell)))
+                                .stream())
+                .toList();
+        later(cells.rehearse(images, random.coin()).unreachable::clear);
     }
 
     private void startWithWrongPeer(SimNode node, String cell, List<SimNode> wrong) {
@@ -216,10 +231,7 @@ final class ClumsyOperator {
                 .forEach(gateway -> gateway.configured
                         .keySet()
                         .removeIf(cell -> !clusterOf(cell).equals(cell)));
-        world.nodes.stream()
-                .filter(node -> cells.cells().stream()
-                        .noneMatch(cell -> cells.machinesOf(cell).contains(node)))
-                .forEach(cells::lose);
+        world.nodes.stream().filter(node -> !cells.isInProduction(node)).forEach(cells::lose);
         for (String cell : cells.cells()) {
             List<SimNode> peers = peersOf(cell);
             cells.machinesOf(cell).stream()
@@ -263,7 +275,7 @@ final class ClumsyOperator {
                     node,
                     random.pick(cells.backups(backup -> {
                         CellState state = backup.store().members().cell();
-                        return cells.isOfInstallation(state.map())
+                        return cells.isOfThisOrFormerInstallation(state.map())
                                 && state.held().encloses(users);
                     })),
                     cell,

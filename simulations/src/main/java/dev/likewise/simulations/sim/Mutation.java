@@ -11,6 +11,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.PendingWrite;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
@@ -315,6 +316,16 @@ interface Mutation {
 
     /** Returns whether a gateway tells a node that another cluster serves its cell. */
     default boolean isCellServed(boolean correct) {
+        return correct;
+    }
+
+    /** Returns what a gateway tells a node about the other cells. */
+    default OtherCells otherCells(OtherCells correct) {
+        return correct;
+    }
+
+    /** Returns how a node of a cell starts on an empty disk. */
+    default StartMode startModeOfEmptyCellNode(StartMode correct) {
         return correct;
     }
 

@@ -121,8 +121,11 @@ final class SimCell {
         }
         CellIdentity identity =
                 new CellIdentity(node.id, world.mutation.membersForMap(gossip.members(), node.cell, map));
-        if (!identity.isOfAnotherInstallation(map)) {
-            offer = Optional.of(new Offer(map, world.mutation.isCellServed(sent.isCellServed())));
+        if (identity.mayRecoverInto(map)) {
+            offer = Optional.of(new Offer(
+                    map,
+                    world.mutation.isCellServed(sent.isCellServed()),
+                    world.mutation.otherCells(sent.otherCells())));
         }
         try {
             gossip.merge(

@@ -7,6 +7,7 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.gateway.KeyRegion;
 import dev.likewise.replication.cells.CellIdentity.Offer;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.cells.MapDiscovery;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
@@ -45,6 +46,9 @@ final class SimGateway {
     /** How long a new map waits before it is sent to the other cells. */
     long propagationMillis;
 
+    /** Whether the gateway has been shut down for good. */
+    boolean stopped;
+
     private final World world;
     private final SeededRandom random;
     private final SortedMap<String, Link> links = new TreeMap<>();
@@ -74,6 +78,9 @@ final class SimGateway {
     }
 
     void tick() {
+        if (stopped) {
+            return;
+        }
         Set<String> urls = discovery.urls();
         SortedMap<String, CellNode> nodes = new TreeMap<>();
         links.clear();
@@ -95,7 +102,9 @@ final class SimGateway {
         } else if (world.time.millis() >= mapChangedMillis + propagationMillis) {
             discovery.offers().forEach((url, offer) -> send(offer, links.get(url)));
         }
-        world.cells.invariants.checkGateway(this);
+        if (world.cells.gateways.contains(this)) {
+            world.cells.invariants.checkGateway(this);
+        }
         world.time.afterMillis(random.between(TICK_MILLIS / 2, TICK_MILLIS * 3 / 2), this::tick);
     }
 
@@ -120,7 +129,7 @@ final class SimGateway {
             Map<String, CellNode> nodes = new TreeMap<>();
             cells.forEach((cell, link) -> nodes.put(cell, link.node()));
             try {
-                send(new Offer(discovery.firstMap(nodes), false), cells.get(cells.firstKey()));
+                send(new Offer(discovery.firstMap(nodes), false, OtherCells.UNKNOWN), cells.get(cells.firstKey()));
             } catch (IllegalStateException e) {
                 world.trace.log(InvariantViolation.ANY, () -> "a gateway creates no map: " + e.getMessage());
             }

@@ -2,6 +2,8 @@ package dev.likewise.node.api;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.cells.CellIdentity.Offer;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import java.util.Optional;
 
 /** The cell that this node belongs to, as gateway links and features see it. Thread-safe. */
@@ -36,15 +38,14 @@ public interface OwnCell {
     /**
      * Durably merges a cell map from a gateway into this node's map. Blocks.
      *
-     * @param isCellServed whether the gateway reaches a node that has the current data of this cell
      * @throws IllegalStateException if this node must not accept the map. For example, the first map of a cluster
      *     that already has likes must assign all users to it.
      */
-    void mergeMap(CellMap received, boolean isCellServed);
+    void mergeMap(Offer offer);
 
     /** Merges a map from a source that does not claim that the cell is lost. */
     default void mergeMap(CellMap received) {
-        mergeMap(received, true);
+        mergeMap(new Offer(received, true, OtherCells.UNKNOWN));
     }
 
     /**

@@ -27,10 +27,10 @@ public interface Splits {
      * Makes this cluster the cell that its settings name, after that cell was lost, and starts to delete the data of all
      * other users (docs/how-to/operate/recover-a-cell.md).
      *
-     * @param allowEmpty whether to proceed if the node has no data of the cell
-     * @param revealHidden whether to do so even for the first cell, which knows what is hidden and who is blocked
+     * @param allowEmpty whether to proceed if the node has no data of the cell. For the first cell, that makes all
+     *     hidden counts public and lifts all blocks.
      */
-    CompletionStage<SavedWrites> recover(boolean allowEmpty, boolean revealHidden);
+    CompletionStage<SavedWrites> recover(boolean allowEmpty);
 
     /**
      * The writes for other cells' users that a recovery has saved, because those cells may lack them.

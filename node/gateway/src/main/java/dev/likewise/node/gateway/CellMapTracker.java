@@ -5,6 +5,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.replication.cells.CellIdentity.Offer;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import dev.likewise.replication.cells.CellNode;
 import dev.likewise.replication.cells.MapDiscovery;
 import dev.likewise.replication.proto.Call;
@@ -103,7 +104,8 @@ final class CellMapTracker {
     private static CompletableFuture<CallReply> send(Offer offer, CellLink node) {
         return node.call(Call.newBuilder()
                 .setMergeMap(CellFrames.bytes(Canonical.CELL_MAP, offer.map()))
-                .setCellServed(offer.isCellServed()));
+                .setCellServed(offer.isCellServed())
+                .setOtherCells(Call.OtherCells.valueOf(offer.otherCells().name())));
     }
 
     /**
@@ -123,7 +125,7 @@ final class CellMapTracker {
                                         .map(CellMapTracker::requireEmpty)
                                         .toList())
                 // One cell is enough, because its next status returns the map, which is then propagated.
-                .thenCompose(empty -> send(new Offer(firstMap(nodes), false), nodes.get(0)))
+                .thenCompose(empty -> send(new Offer(firstMap(nodes), false, OtherCells.UNKNOWN), nodes.get(0)))
                 .whenComplete((done, failure) -> recordBootstrapResult(failure)));
     }
 

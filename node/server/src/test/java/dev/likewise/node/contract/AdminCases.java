@@ -156,7 +156,7 @@ final class AdminCases {
         ApiCase abort = ApiCase.of("an abort", "POST", "/v1/admin/cells:abort", "/v1/admin/cells:abort")
                 .sendingJson("{}");
         ApiCase recover = ApiCase.of("a recovery", "POST", "/v1/admin/cells:recover", "/v1/admin/cells:recover")
-                .sendingJson("{\"reveal_hidden\":false,\"allow_empty\":true}");
+                .sendingJson("{\"allow_empty\":true}");
         List<ApiCase> all = new ArrayList<>(List.of(
                 recover,
                 recover.named("a recovery with an unexpected field")

@@ -246,6 +246,26 @@ class CellIdentityTest {
     }
 
     @Test
+    void gatewayThatListsOnlyAnEmptyNodeIsNotReady() throws Exception {
+        nodes = cells.cell("a", "eu");
+        gateway = cells.gateway("eu");
+        TestCluster.likes(a(), 0, LIKES);
+        NodeConfig usual = config("a-2", a());
+        join("a-2", a());
+        gateway.close();
+        nodes.stop("eu");
+        wipe("a-2");
+        Node empty = nodes.start(usual);
+
+        gateway = cells.start(cells.config("eu").with("cell-url", "a=" + TestCells.adminUrl(empty)));
+
+        await().until(() -> gateway.view().peers().stream().anyMatch(PeerStatus::isUp));
+        await().during(Duration.ofSeconds(3))
+                .until(() -> !gateway.status().ready() && Client.of(gateway).status("/v1/posts/p0/likes") == 503);
+        assertThat(empty.cell().map().entries()).isEmpty();
+    }
+
+    @Test
     void gatewayDoesNotChooseBetweenTwoInstallations() {
         cells.cell("a", "eu");
         gateway = cells.gateway("eu");

@@ -4,6 +4,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
+import dev.likewise.replication.cells.CellIdentity.Offer;
 import java.util.Optional;
 
 /** A cell that accepts any map. */
@@ -57,7 +58,8 @@ public final class FakeCell implements OwnCell {
     }
 
     @Override
-    public synchronized void mergeMap(CellMap received, boolean isCellServed) {
+    public synchronized void mergeMap(Offer offer) {
+        CellMap received = offer.map();
         map = CellMap.merge(map, received);
     }
 

@@ -22,7 +22,7 @@ public final class FakeSplits implements Splits {
     }
 
     @Override
-    public CompletionStage<SavedWrites> recover(boolean allowEmpty, boolean revealHidden) {
+    public CompletionStage<SavedWrites> recover(boolean allowEmpty) {
         return request("dropping", "").thenApply(started -> SavedWrites.NONE);
     }
 

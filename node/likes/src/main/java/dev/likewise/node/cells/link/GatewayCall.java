@@ -20,6 +20,8 @@ import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.telemetry.RequestContext;
+import dev.likewise.replication.cells.CellIdentity.Offer;
+import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.ElementsCall;
@@ -250,7 +252,9 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
 
     private CallReply.Builder mergeMap() {
         try {
-            backend.cell().mergeMap(Canonical.CELL_MAP.decode(call.getMergeMap().toByteArray()), call.getCellServed());
+            CellMap map = Canonical.CELL_MAP.decode(call.getMergeMap().toByteArray());
+            OtherCells others = OtherCells.valueOf(call.getOtherCells().name());
+            backend.cell().mergeMap(new Offer(map, call.getCellServed(), others));
             return CallReply.newBuilder();
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new ServiceException(ErrorCode.CONFLICT, e.getMessage());

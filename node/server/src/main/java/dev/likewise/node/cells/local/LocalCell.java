@@ -78,7 +78,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
     private final Worker countWorker;
     private volatile State state = new State(CellState.NONE, UserRange.ALL, false, null);
     private final Recent<String> rejection = new Recent<>();
-    private final Recent<CellMap> offered = new Recent<>();
+    private final Recent<Offer> offered = new Recent<>();
     private final Recent<Boolean> servedElsewhere = new Recent<>();
     private volatile Optional<String> outdated = Optional.empty();
 
@@ -231,7 +231,8 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
     }
 
     @Override
-    public void mergeMap(CellMap received, boolean isCellServed) {
+    public void mergeMap(Offer offer) {
+        CellMap received = offer.map();
         boolean isFirst = state.cell().isNone();
         if (isFirst) {
             // A node that is still performing its initial sync may appear to be empty.
@@ -243,11 +244,13 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
                 && received.clusterOf(name).equals(engine.members().cluster())
                 && !received.installation().equals(lostInstallation.installation());
         CellMap map = reinstalls ? lostInstallation : received;
-        if (!new CellIdentity(engine.self(), engine.members()).isOfAnotherInstallation(map)) {
-            if (isCellServed) {
+        if (new CellIdentity(engine.self(), engine.members()).mayRecoverInto(map)) {
+            if (offer.isCellServed()) {
                 servedElsewhere.set(true);
             }
-            offered.set(map);
+            if (offered.get().map(offer::supersedes).orElse(true)) {
+                offered.set(new Offer(map, offer.isCellServed(), offer.otherCells()));
+            }
         }
         try {
             change((gossip, now) -> gossip.merge(now, identity(gossip).accept(map, hasData)));
@@ -292,7 +295,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
     }
 
     /** See {@link Splits#recover}. Blocks. */
-    SavedWrites recover(boolean allowEmpty, boolean revealHidden, DroppedWrites dropped) {
+    SavedWrites recover(boolean allowEmpty, DroppedWrites dropped) {
         if (!engine.lifecycle().status().fault().equals(Optional.of(Fault.MISSED_CUTOVER))) {
             requireWritable();
         }
@@ -305,8 +308,8 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
                         .map()
                         .clusterOf(name)
                         .equals(before.members().cluster());
-        if (!dropped.keepsAny(before, kept, isReplacement)) {
-            requireConsent(kept, allowEmpty, revealHidden);
+        if (!allowEmpty && !dropped.keepsAny(before, kept, isReplacement)) {
+            throw new IllegalStateException(describeLoss(kept));
         }
         // A write that arrived after the scan would be deleted without being saved.
         engine.writes().restrictTo(kept, state.splitting());
@@ -330,21 +333,18 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
     }
 
     private Optional<Offer> offer() {
-        return offered.get().map(map -> new Offer(map, servedElsewhere.get().isPresent()));
+        return offered.get()
+                .map(best -> new Offer(best.map(), servedElsewhere.get().isPresent(), best.otherCells()));
     }
 
-    private void requireConsent(UserRange kept, boolean allowEmpty, boolean revealHidden) {
-        boolean isFirstCell = kept.from() == 0;
-        if (!allowEmpty || (isFirstCell && !revealHidden)) {
-            throw new IllegalStateException("this node has no data that cell " + name
-                    + " had before, so all likes, relations and settings of its users would be gone."
-                    + (isFirstCell
-                            ? " As the first cell, it also held the comments, blocks, base counts and post settings of"
-                                    + " all users, so every hidden count would become public."
-                            : "")
-                    + " Restore a backup or import the archive first, or use --allow-empty"
-                    + (isFirstCell ? " --reveal-hidden" : ""));
-        }
+    private String describeLoss(UserRange kept) {
+        return "this node has no data that cell " + name
+                + " had before, so all likes, relations and settings of its users would be gone."
+                + (kept.from() == 0
+                        ? " As the first cell, it also held the comments, blocks, base counts and post settings of"
+                                + " all users, so every hidden count would become public."
+                        : "")
+                + " Restore a backup or import the archive first, or use --allow-empty";
     }
 
     private CellIdentity identity(Gossip gossip) {

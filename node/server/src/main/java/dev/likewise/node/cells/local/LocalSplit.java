@@ -113,9 +113,9 @@ public final class LocalSplit implements Splits, Monitored, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<SavedWrites> recover(boolean allowEmpty, boolean revealHidden) {
+    public CompletionStage<SavedWrites> recover(boolean allowEmpty) {
         return submit(Duration.ZERO, () -> {
-            SavedWrites saved = cell.recover(allowEmpty, revealHidden, dropped);
+            SavedWrites saved = cell.recover(allowEmpty, dropped);
             poll();
             return saved;
         });

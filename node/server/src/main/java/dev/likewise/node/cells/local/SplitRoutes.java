@@ -22,7 +22,7 @@ public record SplitRoutes(Splits splits) implements Feature {
 
     private record SplitBody(String into, List<String> urls) {}
 
-    private record RecoverBody(boolean allowEmpty, boolean revealHidden) {}
+    private record RecoverBody(boolean allowEmpty) {}
 
     @Override
     public List<RouteSpec> adminRoutes() {
@@ -51,7 +51,7 @@ public record SplitRoutes(Splits splits) implements Feature {
     /** {@code POST /v1/admin/cells:recover}. */
     void recover(Request request, Responder responder) {
         RecoverBody body = request.audit(JsonBody.read(request.body(), RecoverBody.class));
-        respond(responder, splits.recover(body.allowEmpty(), body.revealHidden()));
+        respond(responder, splits.recover(body.allowEmpty()));
     }
 
     private static void respond(Responder responder, CompletionStage<? extends Record> result) {

@@ -428,14 +428,6 @@ groups:
           summary: "{{ $labels.instance }} has a damaged store"
           description: "The node rejects writes, and keeps its files. It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."
           runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestoredamaged
-      - alert: LikewiseStoreRebuilt
-        expr: likewise_quarantined_damaged_stores > 0
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.instance }} has replaced a damaged store"
-          description: "The damaged files are in quarantine, and the disk may fail again. Check the disk, then remove the quarantined store."
-          runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestorerebuilt
       - alert: LikewiseVerificationOverdue
         expr: likewise_verification_age_seconds > 3 * (likewise_verification_interval_seconds > 0)
         for: 15m
@@ -455,15 +447,15 @@ groups:
           description: "Each side has likes that the other lacks, so keep the disks of both. Separate the two, or let one side join the other."
           runbook_url: docs/how-to/operate/runbooks/membership.md#likewiseclusterconflict
 
-      - alert: LikewiseRecoveryIncomplete
-        expr: likewise_incomplete_recoveries > 0
+      - alert: LikewiseStoreQuarantined
+        expr: likewise_quarantined_stores > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has not recovered all writes from a quarantined store"
-          description: "Some acknowledged likes may exist only in the quarantined store. Keep that store until the recovery has finished and you have acted on its report."
-          runbook_url: docs/how-to/operate/runbooks/recovery.md#likewiserecoveryincomplete
+          summary: "{{ $labels.instance }} keeps a quarantined store"
+          description: "It may have writes that the cluster lacks, and erasures do not reach it. Act on the report of its recovery, then remove it."
+          runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisestorequarantined
 
   # The number of all, failed and slow taps and reads, by node. A 4xx response is not a failure, because the client
   # caused it. A failed request does not also count as slow.

@@ -85,26 +85,6 @@ tests:
               runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestoredamaged
       - eval_time: 25m
         alertname: LikewiseStoreDamaged
-  - name: likewise_quarantined_damaged_stores rises and falls
-    interval: 1m
-    input_series:
-      - series: 'likewise_quarantined_damaged_stores{instance="us-1"}'
-        values: '0 0 1x20 0x5'
-    alert_rule_test:
-      - eval_time: 1m
-        alertname: LikewiseStoreRebuilt
-      - eval_time: 20m
-        alertname: LikewiseStoreRebuilt
-        exp_alerts:
-          - exp_labels:
-              instance: 'us-1'
-              severity: 'warning'
-            exp_annotations:
-              summary: 'us-1 has replaced a damaged store'
-              description: "The damaged files are in quarantine, and the disk may fail again. Check the disk, then remove the quarantined store."
-              runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestorerebuilt
-      - eval_time: 25m
-        alertname: LikewiseStoreRebuilt
   - name: a larger store has more time for its verification
     interval: 1m
     input_series:
@@ -135,26 +115,26 @@ tests:
               runbook_url: docs/how-to/operate/runbooks/disks.md#likewiseverificationoverdue
       - eval_time: 25m
         alertname: LikewiseVerificationOverdue
-  - name: likewise_incomplete_recoveries rises and falls
+  - name: likewise_quarantined_stores rises and falls
     interval: 1m
     input_series:
-      - series: 'likewise_incomplete_recoveries{instance="us-1"}'
+      - series: 'likewise_quarantined_stores{instance="us-1"}'
         values: '0 0 1x10 0x5'
     alert_rule_test:
       - eval_time: 1m
-        alertname: LikewiseRecoveryIncomplete
+        alertname: LikewiseStoreQuarantined
       - eval_time: 10m
-        alertname: LikewiseRecoveryIncomplete
+        alertname: LikewiseStoreQuarantined
         exp_alerts:
           - exp_labels:
               instance: 'us-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'us-1 has not recovered all writes from a quarantined store'
-              description: "Some acknowledged likes may exist only in the quarantined store. Keep that store until the recovery has finished and you have acted on its report."
-              runbook_url: docs/how-to/operate/runbooks/recovery.md#likewiserecoveryincomplete
+              summary: 'us-1 keeps a quarantined store'
+              description: "It may have writes that the cluster lacks, and erasures do not reach it. Act on the report of its recovery, then remove it."
+              runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisestorequarantined
       - eval_time: 15m
-        alertname: LikewiseRecoveryIncomplete
+        alertname: LikewiseStoreQuarantined
   - name: likewise_cluster_conflicts rises and falls
     interval: 1m
     input_series:

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "salvage",
         description = "Lists the stores that a node quarantined when it re-bootstrapped: replica, reason, size and"
-                + " recovered taps. Only --remove deletes them. The node may be running.",
+                + " recovered taps. The node may be running. It deletes those that are undamaged and fully recovered"
+                + " by itself.",
         footer = {
             "",
             "Examples:",
@@ -41,7 +42,8 @@ public final class SalvageCommand extends BaseCommand {
     @Option(
             names = "--remove",
             paramLabel = "INCARNATION",
-            description = "Delete this store and its report permanently. Rejected until its taps are recovered.")
+            description = "Delete this store and its report permanently. Rejected until its taps are recovered, and if"
+                    + " only it has some unlikes or erasures.")
     String remove;
 
     @Mixin

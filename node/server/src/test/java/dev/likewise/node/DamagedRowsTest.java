@@ -278,11 +278,10 @@ class DamagedRowsTest {
                 },
                 config -> config);
 
-        assertThat(awaitAlert(again, "LikewiseRecoveryIncomplete").detail())
-                .contains("Skipped rows or damaged files: 1");
+        assertThat(awaitAlert(again, "LikewiseStoreQuarantined").detail()).contains("Skipped rows or damaged files: 1");
         TestCluster.awaitTotals(100, us, again);
         QuarantinedStore.remove(dir.resolve("eu"), old.incarnation());
-        assertThat(MeasuredCluster.scrape(again).sum("likewise_incomplete_recoveries"))
+        assertThat(MeasuredCluster.scrape(again).sum("likewise_quarantined_stores"))
                 .isZero();
     }
 
@@ -293,7 +292,7 @@ class DamagedRowsTest {
         Node us = restart(
                 "us", shard -> new DataFiles(dir.resolve("us")).write("unsent", List.of("empty")), config -> config);
 
-        assertThat(awaitAlert(us, "LikewiseRecoveryIncomplete").danger()).isEqualTo(Danger.AT_RISK);
+        assertThat(awaitAlert(us, "LikewiseStoreQuarantined").danger()).isEqualTo(Danger.AT_RISK);
         assertThat(awaitAlert(us, "LikewiseWorkerFailing").detail()).contains("no store in");
         assertThat(MeasuredCluster.scrape(us).sum("likewise_worker_failing", "worker", "recovery"))
                 .isOne();

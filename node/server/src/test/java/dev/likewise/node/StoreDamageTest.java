@@ -44,7 +44,7 @@ import org.rocksdb.SstFileReader;
 class StoreDamageTest {
 
     private static final String DAMAGED = "LikewiseStoreDamaged";
-    private static final String INCOMPLETE = "LikewiseRecoveryIncomplete";
+    private static final String QUARANTINED = "LikewiseStoreQuarantined";
 
     @TempDir
     Path dir;
@@ -80,7 +80,7 @@ class StoreDamageTest {
         Node eu = cluster.start(cluster.config("eu"));
 
         awaitTotals(299, us, eu);
-        awaitAlert(us, "LikewiseStoreRebuilt");
+        awaitAlert(us, QUARANTINED);
         assertThat(MeasuredCluster.scrape(us).sum("likewise_store_damaged")).isZero();
     }
 
@@ -150,9 +150,7 @@ class StoreDamageTest {
 
         assertThat(TestCluster.total(us)).isEqualTo(2_999 - lost);
         assertThat(loss.counted()).isEqualTo(lost == 0 ? Map.of() : Map.of("likes", (long) lost));
-        assertThat(awaitAlert(us, lost == 0 ? "LikewiseStoreRebuilt" : INCOMPLETE)
-                        .detail())
-                .contains(lost == 0 ? "" : "About 2999");
+        assertThat(awaitAlert(us, QUARANTINED).detail()).contains(lost == 0 ? "It is damaged" : "About 2999");
     }
 
     @Test
@@ -183,10 +181,13 @@ class StoreDamageTest {
         us = cluster.start(cluster.config("us"));
 
         awaitTotals(70, cluster.start(cluster.config("eu")));
-        assertThat(awaitAlert(us, INCOMPLETE).detail()).contains("quarantined/deleted");
+        assertThat(awaitAlert(us, QUARANTINED).detail()).contains("quarantined/deleted");
+        Node rebuilt = us;
+        await().until(() -> MeasuredCluster.scrape(rebuilt).sum("likewise_quarantined_stores") == 2);
         QuarantinedStore.remove(dir.resolve("us"), "deleted");
-        assertThat(MeasuredCluster.scrape(us).sum("likewise_incomplete_recoveries"))
-                .isZero();
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_quarantined_stores"))
+                .as("the damaged store remains")
+                .isOne();
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.DeltaReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -289,6 +290,20 @@ public final class LostWrites {
                 && held.present()
                 && write.register().winsOver(held)
                 && !write.key().subject().relation().isSafeToRevive();
+    }
+
+    /**
+     * Returns whether the old shard has purged removals that the cluster never received and that its log no longer has.
+     * The cluster may then have the removed writes, and no recovery can remove them. Call it at the end.
+     */
+    public boolean hasLostRemovals() {
+        VersionVector purged = old.state().purged();
+        boolean sharesWrites = !Collections.disjoint(
+                old.state().applied().asMap().keySet(),
+                fresh.state().applied().asMap().keySet());
+        return sharesWrites
+                && (foreignOrigins.stream().anyMatch(origin -> purged.seq(origin) > 0)
+                        || unverified.stream().anyMatch(range -> purged.seq(range.origin()) >= range.first()));
     }
 
     /**

@@ -169,6 +169,36 @@ class LostWritesTest {
     }
 
     @Test
+    void removalsAreLostOnlyIfPurgedTrimmedAndNeverReceived() {
+        threeLikes();
+        step(Steps.unlike("p", "u"));
+        replicate(3);
+        assertThat(hasLostRemovals()).isFalse();
+
+        VersionVector applied = old.reader().state().applied();
+        old.draft()
+                .erase(RegisterKey.like("p", "u"))
+                .state(state ->
+                        state.withPurged(applied, stamp(1_000 * ++millis, B).time()))
+                .commit();
+        assertThat(hasLostRemovals()).as("the log has the unlike").isFalse();
+
+        old.draft().trim(old.id, 4).commit();
+        assertThat(hasLostRemovals()).isTrue();
+        LostWrites unrelated = new LostWrites(old.reader(), TestReplica.of("y").reader(), key -> false);
+        assertThat(unrelated.hasLostRemovals()).as("it never had the like").isFalse();
+
+        fresh.draft().applied(old.id, applied.asMap().get(old.id)).commit();
+        assertThat(hasLostRemovals()).isFalse();
+    }
+
+    private boolean hasLostRemovals() {
+        LostWrites lost = lost();
+        findings(lost);
+        return lost.hasLostRemovals();
+    }
+
+    @Test
     void writesOfAnotherClusterAreUnreplicatedAlthoughItsLogIsTrimmed() {
         threeLikes();
         old.draft().trim(old.id, 2).commit();

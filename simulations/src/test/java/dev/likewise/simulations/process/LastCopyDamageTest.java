@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.simulations.chaos.Http;
 import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
@@ -160,6 +163,44 @@ class LastCopyDamageTest {
         for (NodeProcess node : both) {
             assertThat(client.count(node.url(), "p")).contains((long) LIKES - UNLIKES);
         }
+    }
+
+    /** The node runs on a copy from before the unlikes, and has quarantined the store that purged them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyStoreWithTheUnlikesIsKeptAndRestored(boolean isDamaged) throws Exception {
+        us.start(List.of());
+        us.awaitReady();
+        like(us);
+        shell("likewise backup monday --to " + home + " --yes --admin " + us.adminUrl());
+        unlikeAndPurge(us);
+        String replica =
+                get(us.adminUrl() + "/v1/admin/status").required("replica").asText();
+        us.stop();
+        Files.move(us.data(), home.resolve("correct"));
+        shell("likewise restore " + home.resolve("monday") + " --yes --data " + us.data());
+        Path store = Files.createDirectories(us.data().resolve("quarantined/correct"));
+        Files.move(home.resolve("correct/db"), store.resolve("db"));
+        new DataFiles(store).write("why", List.of(replica, "rebuilt"));
+        if (isDamaged) {
+            Files.delete(store.resolve("db/CURRENT"));
+        }
+        us.start(List.of());
+
+        String restore = advice(us, " restore " + store);
+        assertThat(health(us).toString()).doesNotContain("--remove");
+        assertThatThrownBy(() -> shell("likewise salvage " + us.data() + " --remove correct --yes"))
+                .hasMessageContaining("may be the only correct store");
+        us.stop();
+        shell(restore + " --yes");
+        us.start(List.of());
+        us.awaitReady();
+
+        await().until(() -> new DataFiles(us.data()).oldestUnrecovered().isEmpty()
+                && health(us).toString().contains("removed them since: " + UNLIKES));
+        followAdviceUntilHealthy(us);
+        assertThat(us.data().resolve("quarantined")).isEmptyDirectory();
+        assertThat(client.count(us.url(), "p")).contains((long) LIKES - UNLIKES);
     }
 
     /** Runs every command that the node prints about the quarantined stores of its cluster. */

@@ -91,8 +91,32 @@ class OldDiskTest {
         assertThat(report.recovered()).isZero();
         assertThat(report.withheld()).isEqualTo(USERS + 1);
         assertThat(report.unreplicatedFile()).doesNotExist();
+        await().untilAsserted(() -> assertThat(
+                        http.get(us.adminUrl() + "/v1/admin/health").toString())
+                .contains("LikewiseStoreQuarantined", "--remove"));
         awaitCount("p", 0, eu, ap);
         awaitCount("stays", 1, us, eu, ap);
+    }
+
+    @Test
+    void revertedMachineKeepsNoDataOfAnErasedUser() throws Exception {
+        send("POST", us, "/v1/posts/p/likes", "erased-user");
+        awaitCount("p", 1, eu, ap);
+        us.stop();
+        Command.run("cp", "-a", us.data().toString(), home.resolve("snapshot").toString());
+        us.start(all);
+        us.awaitReady();
+        likewise("erase", "--user", "erased-user", "--yes", "--admin", us.adminUrl());
+        awaitCount("p", 0, eu, ap);
+
+        us.kill();
+        us.loseDisk();
+        Files.move(home.resolve("snapshot"), us.data());
+        us.start(all);
+
+        await().untilAsserted(() -> assertThat(us.output()).contains("because all its writes are recovered"));
+        assertThat(us.data().resolve("quarantined")).isEmptyDirectory();
+        awaitCount("p", 0, us, eu, ap);
     }
 
     /** The likes look like those of an old backup, but nobody has removed them. */

@@ -220,7 +220,7 @@ class OperatorMistakesTest {
         awaitHealth(us, "eu/eu-1 has a damaged store");
         shell(join + " --yes");
 
-        awaitHealth(eu, "LikewiseStoreRebuilt");
+        awaitHealth(eu, "LikewiseStoreQuarantined");
         awaitCount(110, us, eu);
         assertThat(status(eu, "cluster_id")).isEqualTo(status(us, "cluster_id")).isNotEqualTo(production);
     }
@@ -237,7 +237,7 @@ class OperatorMistakesTest {
         us.start(both);
         awaitHealth(us, "No other member has a copy");
         restoreAsAdvised(us);
-        awaitHealth(us, "LikewiseStoreRebuilt");
+        awaitHealth(us, "LikewiseStoreQuarantined");
         awaitCount(99, us);
 
         eu.start(both);
@@ -273,7 +273,7 @@ class OperatorMistakesTest {
 
         restoreAsAdvised(eu);
 
-        awaitHealth(eu, "LikewiseStoreRebuilt");
+        awaitHealth(eu, "LikewiseStoreQuarantined");
         awaitCount(100, eu);
     }
 

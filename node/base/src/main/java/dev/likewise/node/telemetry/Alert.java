@@ -305,13 +305,6 @@ public enum Alert {
             DAMAGED,
             "The node rejects writes, and keeps its files.",
             "It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."),
-    STORE_REBUILT(
-            WARNING,
-            ZERO,
-            "{} has replaced a damaged store",
-            SAFE,
-            "The damaged files are in quarantine, and the disk may fail again.",
-            "Check the disk, then remove the quarantined store."),
     VERIFICATION_OVERDUE(
             WARNING,
             ofMinutes(15),
@@ -319,13 +312,13 @@ public enum Alert {
             SAFE,
             "Damage to them may go unnoticed.",
             "Check whether the disk is slow or failing."),
-    RECOVERY_INCOMPLETE(
+    STORE_QUARANTINED(
             WARNING,
             ofMinutes(5),
-            "{} has not recovered all writes from a quarantined store",
+            "{} keeps a quarantined store",
             AT_RISK,
-            "Some acknowledged likes may exist only in the quarantined store.",
-            "Keep that store until the recovery has finished and you have acted on its report.");
+            "It may have writes that the cluster lacks, and erasures do not reach it.",
+            "Act on the report of its recovery, then remove it.");
 
     /** The window in which an increase of its counter raises {@link #DIGEST_MISMATCH} or {@link #COUNT_REPAIRED}. */
     public static final Duration DIGEST_MISMATCH_WINDOW = ofMinutes(15);

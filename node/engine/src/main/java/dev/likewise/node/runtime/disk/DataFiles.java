@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  *   <li>{@code damaged}: describes the damage to the store, and moves into quarantine with it
  *   <li>{@code stand-in}: an empty store on which the node runs while its own cannot be opened
  *   <li>{@code unsent}: the quarantined stores whose writes are still to be recovered, see {@link WriteRecovery}
- *   <li>{@code quarantined/INCARNATION}: a quarantined store, with the reason and the recovery report; a second store
- *       of the same replica is {@code INCARNATION-2}
+ *   <li>{@code quarantined/INCARNATION}: a quarantined store, with the reason, the recovery report and its markers; a
+ *       second store of the same replica is {@code INCARNATION-2}
  *   <li>{@code backup.new}: a checkpoint of the store while a backup is in progress
  *   <li>{@code backed-up}: the time of the latest backup, or since which the first is expected
  *   <li>{@code scrubbed}: which erased IDs have been removed from the store's files
@@ -96,7 +96,10 @@ public final class DataFiles {
     /** Returns an unused name for a quarantined store of this incarnation. */
     String unusedQuarantineName(String incarnation) {
         String name = incarnation;
-        for (int i = 2; Files.exists(quarantineDir(name).resolve("db")); i++) {
+        for (int i = 2;
+                Files.exists(quarantineDir(name).resolve("db"))
+                        || WriteRecoveryReport.totals(quarantineDir(name)).isPresent();
+                i++) {
             name = incarnation + "-" + i;
         }
         return name;

@@ -32,6 +32,13 @@ public record QuarantinedStore(
         RecoveryState recovery,
         Optional<RecoveryReport> report) {
 
+    /** Marks a store with {@linkplain dev.likewise.replication.replica.LostWrites#hasLostRemovals lost removals}. */
+    static final String OWN_REMOVALS = "removals";
+
+    static final String OWN_REMOVALS_REMEDY = "may be the only correct store, because it has purged unlikes or"
+            + " erasures that the cluster never received. To keep them, restore it as 'likewise status' shows, and join"
+            + " the other nodes to this one. To give them up, delete its directory yourself";
+
     /** The progress of the recovery of a store's writes. */
     public enum RecoveryState {
         /** The recovery is pending or running. */
@@ -148,7 +155,7 @@ public record QuarantinedStore(
     /**
      * Returns the store that {@link #remove} would remove.
      *
-     * @throws DiskException if there is no such store, or its writes are not recovered yet
+     * @throws DiskException if there is no such store, its writes are not recovered yet, or only it has some removals
      */
     public static QuarantinedStore removable(Path data, String incarnation) {
         List<QuarantinedStore> all = all(data);
@@ -162,7 +169,15 @@ public record QuarantinedStore(
                     "'" + incarnation + "' has writes that have not been recovered: run the node until"
                             + " 'likewise salvage' reports that they have");
         }
+        Path dir = new DataFiles(data).quarantineDir(incarnation);
+        if (hasOwnRemovals(dir)) {
+            throw DiskException.rejected("'" + dir + "' " + OWN_REMOVALS_REMEDY);
+        }
         return one;
+    }
+
+    static boolean hasOwnRemovals(Path dir) {
+        return new DataFiles(dir).exists(OWN_REMOVALS);
     }
 
     private static String namesOf(List<QuarantinedStore> all) {

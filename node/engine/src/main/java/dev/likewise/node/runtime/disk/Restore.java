@@ -456,6 +456,7 @@ public final class Restore {
         if (!damage.isEmpty()) {
             // With a report, the node does not recover from it the removed writes that the repair has left out.
             DataFiles files = new DataFiles(kept);
+            files.delete(QuarantinedStore.OWN_REMOVALS);
             files.write(DataFiles.DAMAGED, List.of(String.join("; ", damage)));
             files.write(
                     Rebootstrap.WHY,

@@ -10,8 +10,11 @@ import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Salvage;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Formats;
+import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
@@ -51,6 +54,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A write that might revive a removed one is withheld, and only an operator can import it (ADR 0046). Of a damaged
  * store, the recovery reads a temporary {@link Salvage} copy.
+ *
+ * <p>Erasures do not reach a quarantined store. One that is undamaged and whose writes were all recovered is therefore
+ * deleted, and any other is reported until an operator removes it.
  */
 public final class WriteRecovery implements Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteRecovery.class);
@@ -74,19 +80,8 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         List<LostWrites.LostWrite> firstWrites(NodeStore current);
     }
 
-    /** A recovery that needs an operator, with the file of any writes that the operator can import. */
-    private record IncompleteRecovery(String detail, Optional<Path> importFile) {
-        /** Whether the writes were withheld for their age, unlike {@link DroppedWrites}, which have no store. */
-        boolean needsForce() {
-            return importFile
-                    .map(Path::getParent)
-                    .filter(RocksNodeStore::exists)
-                    .isPresent();
-        }
-    }
-
-    /** The quarantined stores that are not fully recovered, each with the reason. */
-    private final Map<String, IncompleteRecovery> incomplete = new ConcurrentSkipListMap<>();
+    /** The quarantined stores that need an operator, each with sentences on what the cluster may lack of it. */
+    private final Map<String, List<String>> kept = new ConcurrentSkipListMap<>();
 
     /**
      * @param importLines returns the line of an import file for a write in a quarantined store, if it has one
@@ -109,57 +104,68 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         worker.retry(this::run);
     }
 
-    /**
-     * Returns one entry for each quarantined store whose recovery is failing or has skipped writes. The latter are
-     * listed until an operator removes the store. Reads the disk.
-     */
-    private List<IncompleteRecovery> incomplete() {
-        incomplete
-                .keySet()
+    /** Reads the disk, because an operator may have removed a store. */
+    private Map<String, List<String>> kept() {
+        kept.keySet()
                 .removeIf(name -> !Files.exists(home.files().quarantineDir(name))
                         && !home.files().unrecovered().contains(name));
-        return List.copyOf(incomplete.values());
+        return kept;
     }
 
     @Override
     public void writeMetrics(MetricWriter out) {
-        out.gauge("likewise_quarantined_damaged_stores", "Damaged stores that were replaced and are not removed yet.")
-                .is(home.files().damagedStores().size());
-        out.gauge(
-                        "likewise_incomplete_recoveries",
-                        "Quarantined stores whose recovery is failing or has skipped writes.")
-                .is(incomplete().size());
+        out.gauge("likewise_quarantined_stores", "Quarantined stores that the node cannot delete by itself.")
+                .is(kept().size());
     }
 
     @Override
     public void checkHealth(HealthCheck check) {
+        kept().forEach((name, omissions) -> {
+            Path dir = home.files().quarantineDir(name);
+            List<String> sentences = new ArrayList<>(List.of("The store is " + dir + "."));
+            List<Step> steps = new ArrayList<>();
+            if (new DataFiles(dir).exists(DataFiles.DAMAGED)) {
+                sentences.add("It is damaged, and the disk may fail again.");
+                steps.add(check.diskErrorStep());
+            }
+            if (withheld(dir) > 0) {
+                sentences.add("Old writes that were withheld, because users have probably removed them since: "
+                        + withheld(dir) + ".");
+            }
+            sentences.addAll(omissions);
+            steps.addAll(remedy(name, check));
+            HealthIssue issue = Alert.STORE_QUARANTINED.issue(
+                    List.of(check.node()), String.join(" ", sentences), steps, check.node());
+            check.raise(omissions.isEmpty() ? issue.withImpact(Danger.SAFE, "Erasures do not reach it.") : issue);
+        });
+    }
+
+    private List<Step> remedy(String name, HealthCheck check) {
+        Path dir = home.files().quarantineDir(name);
+        Machine machine = check.machine();
         String salvage = Formats.program() + " salvage --data " + check.data();
-        for (String name : home.files().damagedStores()) {
-            Step remove = check.machine().shell("remove it:", salvage + " --remove " + name);
-            boolean isRecovered = !home.files().unrecovered().contains(name);
-            check.raise(
-                    Alert.STORE_REBUILT,
-                    "The quarantined store is " + name + ".",
-                    isRecovered ? List.of(check.diskErrorStep(), remove) : List.of(check.diskErrorStep()),
-                    check.node());
+        List<Step> steps = new ArrayList<>(List.of(machine.shell("list the quarantined stores:", salvage)));
+        if (home.files().unrecovered().contains(name)) {
+            return steps;
         }
-        for (IncompleteRecovery recovery : incomplete()) {
-            List<Step> steps = new ArrayList<>(List.of(check.machine().shell("list the quarantined stores:", salvage)));
-            recovery.importFile().ifPresent(file -> {
-                steps.add(check.machine()
-                        .shell(
-                                "accept these writes, although users may have removed some elsewhere:",
-                                check.machine()
-                                        .command("import " + Formats.path(file)
-                                                + (recovery.needsForce() ? " --force" : ""))));
-                steps.add(check.machine()
-                        .shell(
-                                "then remove the store, if its report lists nothing else:",
-                                salvage + " --remove "
-                                        + Formats.quoted(file.getParent().getFileName())));
-            });
-            check.raise(Alert.RECOVERY_INCOMPLETE, recovery.detail(), steps, check.node());
+        if (QuarantinedStore.hasOwnRemovals(dir)) {
+            steps.add(machine.shell(
+                    "to keep the removals, stop it and run this as its user:",
+                    Formats.program() + " restore " + Formats.path(dir) + " --data " + check.data()));
+            steps.add(machine.start());
+            return steps;
         }
+        // Writes with a store were withheld for their age, unlike DroppedWrites.
+        String force = RocksNodeStore.exists(dir) ? " --force" : "";
+        WriteRecoveryReport.totals(dir)
+                .filter(report -> report.unreplicated() > 0)
+                .ifPresent(report -> steps.add(machine.shell(
+                        "accept these writes, although users may have removed some elsewhere:",
+                        machine.command("import " + Formats.path(report.unreplicatedFile()) + force))));
+        steps.add(machine.shell(
+                "once you need nothing else from it, remove the store:",
+                salvage + " --remove " + Formats.quoted(dir.getFileName())));
+        return steps;
     }
 
     /** Returns whether any writes remain to be recovered, now or after the join. Reads a file. */
@@ -168,26 +174,43 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     }
 
     private void run() throws InterruptedException, IOException {
-        for (String name : home.files().unrecovered()) {
+        DataFiles files = home.files();
+        deleteOrReportRecovered();
+        for (String name : files.unrecovered()) {
             try {
                 recover(name);
-                home.files().markRecovered(name);
+                files.markRecovered(name);
             } catch (IOException | RuntimeException | Error e) {
-                incomplete.put(
-                        name,
-                        new IncompleteRecovery(
-                                "The recovery from " + home.files().quarantineDir(name) + " has failed, and is retried."
-                                        + remedyForFullDisk(name),
-                                Optional.empty()));
+                kept.put(name, List.of("Its recovery has failed, and is retried." + remedyForFullDisk(name)));
                 throw e;
             }
-            incomplete.remove(name);
+            deleteOrReportRecovered();
         }
-        if (Files.isDirectory(home.files().quarantineRoot())) {
-            for (String name : Trees.unknownEntries(home.files().quarantineRoot(), Set.of())) {
-                WriteRecoveryReport.totals(home.files().quarantineDir(name))
-                        .flatMap(WriteRecovery::omissions)
-                        .ifPresent(omitted -> incomplete.put(name, omitted));
+    }
+
+    /** Decides from the files alone, so that a deletion resumes after a crash. */
+    private void deleteOrReportRecovered() throws IOException {
+        DataFiles files = home.files();
+        if (!Files.isDirectory(files.quarantineRoot())) {
+            return;
+        }
+        for (String name : Trees.unknownEntries(files.quarantineRoot(), Set.copyOf(files.unrecovered()))) {
+            Path dir = files.quarantineDir(name);
+            if (!Files.isDirectory(dir)) {
+                continue;
+            }
+            Optional<QuarantinedStore.RecoveryReport> report = WriteRecoveryReport.totals(dir);
+            List<String> omissions = report.map(WriteRecovery::omissions).orElse(List.of("It has no report."));
+            if (QuarantinedStore.hasOwnRemovals(dir)
+                    && report.filter(made -> !made.by().equals(engine.self().toString()))
+                            .isPresent()) {
+                // The node has been restored or has joined another cluster since, which may have those removals.
+                files.markUnrecovered(name);
+            } else if (omissions.isEmpty() && withheld(dir) == 0 && !new DataFiles(dir).exists(DataFiles.DAMAGED)) {
+                QuarantinedStore.remove(files.dir(), name);
+                LOG.info("deleted {}, because all its writes are recovered", dir);
+            } else {
+                kept.put(name, omissions);
             }
         }
     }
@@ -202,9 +225,18 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                         + " MiB or enlarge the disk, and it resumes automatically. Keep the quarantined store.";
     }
 
-    /** Describes what needs an operator's attention. Other withheld writes do not, because users have removed them. */
-    private static Optional<IncompleteRecovery> omissions(QuarantinedStore.RecoveryReport report) {
+    private static long withheld(Path dir) {
+        return WriteRecoveryReport.totals(dir)
+                .map(QuarantinedStore.RecoveryReport::withheld)
+                .orElse(0L);
+    }
+
+    /** Describes what the cluster may lack of a recovered store. */
+    private static List<String> omissions(QuarantinedStore.RecoveryReport report) {
         List<String> sentences = new ArrayList<>();
+        if (QuarantinedStore.hasOwnRemovals(report.file().getParent())) {
+            sentences.add("It " + QuarantinedStore.OWN_REMOVALS_REMEDY + ".");
+        }
         if (report.lost() > 0) {
             sentences.add("About " + report.lost() + " writes were lost in a restore.");
         }
@@ -217,11 +249,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
             sentences.add("Skipped rows or damaged files: " + report.skipped() + ", deltas that could not be compared: "
                     + report.unverifiedDeltas() + ". See " + report.file() + ".");
         }
-        return sentences.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new IncompleteRecovery(
-                        String.join(" ", sentences),
-                        Optional.of(report.unreplicatedFile()).filter(any -> report.unreplicated() > 0)));
+        return sentences;
     }
 
     private void recover(String name) throws InterruptedException, IOException {
@@ -244,6 +272,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         if (damage.isEmpty()) {
             recover(dir, dir, new Salvage.Result(List.of(), true, true, true), List.of());
         } else {
+            new DataFiles(dir).write(DataFiles.DAMAGED, damage);
             try {
                 Salvage.Result copy = Salvage.copy(dir, salvaged, home.options(), () -> stopping.getCount() == 0);
                 // The store's own cluster has all that was in its tables, or else the delta log shows what is missing.
@@ -264,6 +293,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 WriteRecoveryReport report =
                         WriteRecoveryReport.open(dir, old.identity().replica().toString(), engine.self())) {
             losses.forEach(report::damaged);
+            new DataFiles(dir).delete(QuarantinedStore.OWN_REMOVALS);
             Batch first = new Batch(report);
             for (LostWrites.LostWrite write : screens.apply(old).firstWrites(engine.store())) {
                 requireStored(first.resubmit(write, Optional.empty()));
@@ -276,6 +306,10 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                         engine.store().shard(shard),
                         key -> !engine.members().cell().held().contains(key));
                 requireStored(resubmitAll(unsent, old, write -> screenDamage(write, rows, copy, report), report));
+                if (unsent.hasLostRemovals()) {
+                    new DataFiles(dir)
+                            .write(QuarantinedStore.OWN_REMOVALS, List.of("Only this store has some removals."));
+                }
                 report.unverified(shard, unsent.unverified(readable.equals(dir)));
             }
             LOG.warn("recovered writes from {}: {}", dir, report.finish());

@@ -23,6 +23,7 @@ import dev.likewise.node.api.BackdatedWrites;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.feature.erasure.Erasures.ErasureFindings;
 import dev.likewise.node.feature.erasure.Erasures.ErasureState;
+import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.testing.TestJson;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.testkit.Slow;
@@ -280,8 +281,11 @@ class ErasureAcrossRegionsTest {
         us.retirements().retire(retired).toCompletableFuture().get();
 
         eventually(() -> assertThat(states(us)).containsOnly(ErasureState.REMOVED));
+        // The node keeps the report only of a store that it cannot delete.
+        Path kept = Files.createDirectories(dir.resolve("ap/quarantined/" + retired.incarnation()));
+        new DataFiles(kept).write("damaged", List.of("a bad block"));
         isolateAp(false);
-        eventually(() -> assertThat(dir.resolve("ap/quarantined/" + retired.incarnation() + "/report.jsonl"))
+        eventually(() -> assertThat(kept.resolve("report.jsonl"))
                 .content()
                 .contains("stays")
                 .doesNotContain(USER));
@@ -317,8 +321,9 @@ class ErasureAcrossRegionsTest {
 
         isolateAp(false);
 
-        eventually(() -> assertThat(dir.resolve("ap/quarantined/" + retired.incarnation() + "/report.jsonl"))
-                .exists());
+        eventually(() -> assertThat(ap.view().self()).isNotEqualTo(retired));
+        eventually(() ->
+                assertThat(new DataFiles(dir.resolve("ap")).oldestUnrecovered()).isEmpty());
         cluster.awaitConverged();
         assertThat(us.reads().registers(List.of(stays, top, reply, like)))
                 .extracting(stored -> stored.register().present())

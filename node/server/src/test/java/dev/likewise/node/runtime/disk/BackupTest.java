@@ -19,6 +19,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryState;
 import dev.likewise.node.runtime.disk.Restore.Restored;
 import dev.likewise.node.runtime.store.DataDirectory;
+import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.security.CheckedText;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.testkit.Slow;
@@ -76,7 +77,8 @@ class BackupTest {
      */
     @Test
     void restoreRecoversBackupOnlyWritesAndLosesNoReplicatedOnes() throws Exception {
-        try (TestCluster cluster = new TestCluster(dir)) {
+        try (CapturedLog log = new CapturedLog();
+                TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             Node eu = bootstrapWithShortShutdown(cluster, "eu");
             Node ap = cluster.bootstrap("ap");
@@ -95,7 +97,6 @@ class BackupTest {
             Trees.remove(data("eu"));
             Restored restored = restore("backup", "eu").run();
             Node again = cluster.start(cluster.config("eu"));
-            ReplicaId founder = again.view().self();
             TestCluster.join(again, us);
 
             assertThat(backup.replica()).isEqualTo(old);
@@ -110,15 +111,9 @@ class BackupTest {
             awaitTotals(330, us, again, ap);
             await().until(() -> us.view().members().isRetired(old));
 
-            await().until(() -> QuarantinedStore.all(data("eu")).get(0).recovery() == RecoveryState.DONE);
-            QuarantinedStore quarantined = QuarantinedStore.all(data("eu")).get(0);
-            assertThat(quarantined.incarnation()).isEqualTo(founder.incarnation());
-            assertThat(quarantined.replica()).contains(founder);
-            QuarantinedStore.RecoveryReport report = quarantined.report().orElseThrow();
-            assertThat(report.by()).isEqualTo(again.view().self().toString());
-            assertThat(report.recovered()).isEqualTo(40);
-            assertThat(report.superseded()).isEqualTo(10);
-            assertThat(report.withheld()).isZero();
+            await().until(() -> log.holds("40 writes recovered, 10 superseded, 0 withheld"));
+            await().untilAsserted(
+                            () -> assertThat(data("eu").resolve("quarantined")).isEmptyDirectory());
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
@@ -51,8 +50,11 @@ class PermissionsTest {
             new Restore(dir.resolve("backup"), data).run();
             assertPrivate(data);
 
+            // The node keeps a damaged store, with its report.
+            Files.delete(data.resolve("db/CURRENT"));
+            new Restore(data, data).run();
             TestCluster.join(cluster.start(cluster.config("us")), cluster.get("eu"));
-            await().until(() -> QuarantinedStore.all(data).get(0).recovery() == QuarantinedStore.RecoveryState.DONE);
+            assertThat(QuarantinedStore.all(data).get(0).report()).isPresent();
         }
         assertPrivate(data);
     }

@@ -11,6 +11,7 @@ import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.node.security.VisitorKeyFile;
+import dev.likewise.node.telemetry.Health.Danger;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ import org.rocksdb.SstFileReader;
 class RandomDamageTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final String DAMAGED = "LikewiseStoreDamaged";
-    private static final String REBUILT = "LikewiseStoreRebuilt";
+    private static final String QUARANTINED = "LikewiseStoreQuarantined";
     private static final String TABLE = "table of ";
     /** Successive rounds take every kind of file with every {@link FileDamage}. The most valuable are repeated. */
     private static final List<String> KINDS = List.of(
@@ -340,8 +341,15 @@ class RandomDamageTest {
                     .isZero();
         }
         expectExact(us);
-        eventually().until(() -> hasAlert(us, REBUILT) && !hasAlert(us, DAMAGED));
-        eventually().alias("the loss is reported").until(() -> lost == 0 || hasAlert(us, "LikewiseRecoveryIncomplete"));
+        eventually().until(() -> hasAlert(us, QUARANTINED) && !hasAlert(us, DAMAGED));
+        eventually()
+                .alias("the loss is reported")
+                .until(() -> lost == 0
+                        || us.view().health().issues().stream()
+                                .anyMatch(issue -> issue.alert().equals(QUARANTINED)
+                                        && issue.nodes()
+                                                .contains(us.view().self().fullName())
+                                        && issue.danger() == Danger.AT_RISK));
         Path quarantined = new DataFiles(data).quarantineDir(replica.incarnation());
         assertThat(content(quarantined.resolve(data.relativize(file))))
                 .as("evidence")

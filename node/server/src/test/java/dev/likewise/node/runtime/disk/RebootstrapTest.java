@@ -16,7 +16,6 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,13 +47,9 @@ class RebootstrapTest {
         await().until(() -> node.writes().rejection().isEmpty());
     }
 
-    private List<String> report(String region, ReplicaId old) throws IOException {
-        Path file = dir.resolve(region)
-                .resolve("quarantined")
-                .resolve(old.incarnation())
-                .resolve("report.jsonl");
-        await().until(() -> Files.exists(file));
-        return Files.readAllLines(file);
+    private void awaitDeleted(String region, String store) {
+        DataFiles files = new DataFiles(dir.resolve(region));
+        await().until(() -> files.unrecovered().isEmpty() && Files.notExists(files.quarantineDir(store)));
     }
 
     /** All nodes have 150 likes from eu, which then stops and is rolled back to a disk with 100 of them. */
@@ -95,7 +90,7 @@ class RebootstrapTest {
             awaitTotals(350, us, again, ap);
             cluster.awaitConverged();
             assertThat(us.view().members().isRetired(old)).isTrue();
-            assertThat(report("eu", old).get(0)).contains(old.toString());
+            awaitDeleted("eu", old.incarnation());
         }
     }
 
@@ -197,21 +192,23 @@ class RebootstrapTest {
             Node eu = cluster.bootstrap("eu");
             ReplicaId old = rollBack(cluster, eu);
             awaitNewIncarnation(cluster.start(cluster.config("eu")), old);
-            assertThat(report("eu", old)).isNotEmpty();
+            awaitDeleted("eu", old.incarnation());
             cluster.stop("eu");
+            DataFiles first = new DataFiles(dir.resolve("eu/quarantined/" + old.incarnation()));
+            FileDamage.copy(dir.resolve("kept"), first.dir().resolve("db"));
+            first.write(Rebootstrap.WHY, List.of(old.toString(), "damaged"));
+            first.write(DataFiles.DAMAGED, List.of("a bad block"));
             Trees.remove(dir.resolve("eu/db"));
             FileDamage.copy(dir.resolve("kept"), dir.resolve("eu/db"));
 
             Node again = cluster.start(cluster.config("eu"));
             awaitNewIncarnation(again, old);
             awaitTotals(150, us, again);
-            Path second = dir.resolve("eu/quarantined/" + old.incarnation() + "-2");
-            await().until(() ->
-                    Files.exists(second.resolve("report.jsonl")) && Files.notExists(dir.resolve("eu/unsent")));
+            awaitDeleted("eu", old.incarnation() + "-2");
             assertThat(QuarantinedStore.all(dir.resolve("eu")))
                     .allMatch(quarantined -> quarantined.recovery() == QuarantinedStore.RecoveryState.DONE)
                     .extracting(QuarantinedStore::incarnation)
-                    .contains(old.incarnation(), old.incarnation() + "-2");
+                    .containsExactly(old.incarnation());
         }
     }
 
@@ -282,7 +279,7 @@ class RebootstrapTest {
             assertThat(Files.exists(quarantined.resolve("report.jsonl"))).isFalse();
             Files.delete(full);
 
-            assertThat(report("eu", old)).hasSizeGreaterThan(600);
+            awaitDeleted("eu", old.incarnation());
             awaitTotals(800, us, again);
         }
     }

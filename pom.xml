@@ -418,6 +418,7 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
               </includes>
+              <toggleOffOn/>
               <removeUnusedImports/>
               <importOrder>
                 <order>\#,</order>

@@ -443,7 +443,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} cannot replicate with another cluster, or a diverged part of its own"
+          summary: "{{ $labels.instance }} cannot replicate with another cluster, a copy, or a diverged part of its own"
           description: "Each side has likes that the other lacks, so keep the disks of both. Separate the two, or let one side join the other."
           runbook_url: docs/how-to/operate/runbooks/membership.md#likewiseclusterconflict
 

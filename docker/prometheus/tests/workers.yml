@@ -150,7 +150,7 @@ tests:
               instance: 'us-1'
               severity: 'critical'
             exp_annotations:
-              summary: 'us-1 cannot replicate with another cluster, or a diverged part of its own'
+              summary: 'us-1 cannot replicate with another cluster, a copy, or a diverged part of its own'
               description: "Each side has likes that the other lacks, so keep the disks of both. Separate the two, or let one side join the other."
               runbook_url: docs/how-to/operate/runbooks/membership.md#likewiseclusterconflict
       - eval_time: 15m

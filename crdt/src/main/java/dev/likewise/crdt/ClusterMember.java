@@ -13,9 +13,16 @@ import java.util.List;
  * @param retired whether the replica is retired, which is permanent
  * @param cell the node's {@code cell} setting; versioned together with the addresses
  * @param synced whether the replica has completed its initial sync, which is permanent
+ * @param runs the processes that have run as this replica
  */
 public record ClusterMember(
-        long addressVersion, List<String> gossip, List<String> http, boolean retired, String cell, boolean synced) {
+        long addressVersion,
+        List<String> gossip,
+        List<String> http,
+        boolean retired,
+        String cell,
+        boolean synced,
+        RunHistory runs) {
     /** The default cell name. */
     public static final String MAIN_CELL = "main";
 
@@ -24,6 +31,7 @@ public record ClusterMember(
 
     private static final int RETIRED = 1;
     private static final int SYNCED = 2;
+    private static final int HAS_RUN = 4;
 
     private static final Comparator<List<String>> LEXICOGRAPHIC =
             (a, b) -> Arrays.compare(a.toArray(String[]::new), b.toArray(String[]::new));
@@ -38,9 +46,9 @@ public record ClusterMember(
         this(addressVersion, gossip, http, retired, MAIN_CELL);
     }
 
-    /** Creates a member that is not known to have completed its initial sync. */
+    /** Creates a member that is not known to have run. */
     public ClusterMember(long addressVersion, List<String> gossip, List<String> http, boolean retired, String cell) {
-        this(addressVersion, gossip, http, retired, cell, false);
+        this(addressVersion, gossip, http, retired, cell, false, RunHistory.NONE);
     }
 
     public ClusterMember {
@@ -56,14 +64,18 @@ public record ClusterMember(
 
     /** Returns a retired copy of this member. */
     public ClusterMember asRetired() {
-        return new ClusterMember(addressVersion, gossip, http, true, cell, synced);
+        return new ClusterMember(addressVersion, gossip, http, true, cell, synced, runs);
     }
 
     ClusterMember asSynced() {
-        return new ClusterMember(addressVersion, gossip, http, retired, cell, true);
+        return new ClusterMember(addressVersion, gossip, http, retired, cell, true, runs);
     }
 
-    /** Merges two entries. The newer addresses win, and both flags are permanent. */
+    ClusterMember with(RunHistory other) {
+        return new ClusterMember(addressVersion, gossip, http, retired, cell, synced, other);
+    }
+
+    /** Merges two entries. The newer addresses and the later run win, and both flags are permanent. */
     public static ClusterMember merge(ClusterMember a, ClusterMember b) {
         ClusterMember newer = BY_ADDRESS_VERSION.compare(a, b) >= 0 ? a : b;
         return new ClusterMember(
@@ -72,15 +84,20 @@ public record ClusterMember(
                 newer.http,
                 a.retired || b.retired,
                 newer.cell,
-                a.synced || b.synced);
+                a.synced || b.synced,
+                RunHistory.merge(a.runs, b.runs));
     }
 
     void writeTo(Canonical.Output out) {
         out.varint(addressVersion);
         out.strings(gossip);
         out.strings(http);
-        out.varint((retired ? RETIRED : 0) | (synced ? SYNCED : 0));
+        boolean hasRun = !runs.equals(RunHistory.NONE);
+        out.varint((retired ? RETIRED : 0) | (synced ? SYNCED : 0) | (hasRun ? HAS_RUN : 0));
         out.text(cell);
+        if (hasRun) {
+            runs.writeTo(out);
+        }
     }
 
     static ClusterMember readFrom(Canonical.Input in) {
@@ -88,7 +105,10 @@ public record ClusterMember(
         List<String> gossip = in.strings();
         List<String> http = in.strings();
         long flags = in.varint();
-        in.require((flags & ~(RETIRED | SYNCED)) == 0, "an unknown flag");
-        return new ClusterMember(version, gossip, http, (flags & RETIRED) != 0, in.text(), (flags & SYNCED) != 0);
+        in.require((flags & ~(RETIRED | SYNCED | HAS_RUN)) == 0, "an unknown flag");
+        String cell = in.text();
+        RunHistory runs = (flags & HAS_RUN) == 0 ? RunHistory.NONE : RunHistory.readFrom(in);
+        in.require((flags & HAS_RUN) == 0 || !runs.equals(RunHistory.NONE), "an empty list of runs");
+        return new ClusterMember(version, gossip, http, (flags & RETIRED) != 0, cell, (flags & SYNCED) != 0, runs);
     }
 }

@@ -45,17 +45,23 @@ public final class MemberTable {
         return with(id, get(id).asRetired());
     }
 
-    /** Returns the table of a new cluster that starts with a copy of this one's data. All earlier members are retired. */
+    /**
+     * Returns the table of a new cluster that starts with a copy of this one's data. All earlier members are retired,
+     * and lose their addresses, at which the new cluster has met nobody.
+     */
     public MemberTable foundedBy(ReplicaId founder) {
         NavigableMap<ReplicaId, ClusterMember> former = new TreeMap<>(members);
-        former.replaceAll((id, member) -> member.asRetired());
+        former.replaceAll((id, member) -> new ClusterMember(
+                member.addressVersion(), List.of(), List.of(), true, member.cell(), member.synced(), member.runs()));
         former.put(founder, ClusterMember.UNKNOWN);
         return new MemberTable(ClusterId.foundedBy(founder), former, cell);
     }
 
-    /** Returns the table with which a backup's node joins a cluster. Another cluster must not learn of these members. */
-    public MemberTable toJoin(ClusterId target, ReplicaId backedUp) {
-        return target.equals(cluster) ? withRetired(backedUp) : EMPTY.with(target);
+    /** Returns a copy in which a replica's history is replaced instead of merged. Only that replica may do this. */
+    public MemberTable withRuns(ReplicaId id, RunHistory runs) {
+        NavigableMap<ReplicaId, ClusterMember> changed = new TreeMap<>(members);
+        changed.put(id, get(id).with(runs));
+        return new MemberTable(cluster, changed, cell);
     }
 
     /** Returns a copy in which a replica has completed its initial sync. */
@@ -162,12 +168,12 @@ public final class MemberTable {
         return ids(false);
     }
 
-    /** Returns the other active replicas that have the same region and node name, sorted. */
+    /** Returns the other active replicas that have the same region, node name and cell, sorted. */
     public List<ReplicaId> otherIncarnations(ReplicaId id) {
         return active().stream()
                 .filter(other -> !other.equals(id)
-                        && other.region().equals(id.region())
-                        && other.node().equals(id.node()))
+                        && other.fullName().equals(id.fullName())
+                        && get(other).cell().equals(get(id).cell()))
                 .toList();
     }
 

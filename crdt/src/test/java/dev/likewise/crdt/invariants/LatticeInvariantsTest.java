@@ -8,6 +8,8 @@ import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RunHistory;
+import dev.likewise.crdt.RunHistory.Run;
 import dev.likewise.crdt.VersionVector;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -73,6 +75,15 @@ class LatticeInvariantsTest {
                 Arrays.compare(a.gossip().toArray(String[]::new), b.gossip().toArray(String[]::new));
         int byHttp = Arrays.compare(a.http().toArray(String[]::new), b.http().toArray(String[]::new));
         int order = byVersion != 0 ? byVersion : byGossip != 0 ? byGossip : byHttp;
-        return order >= 0 && (a.retired() || !b.retired()) && (a.synced() || !b.synced());
+        return order >= 0 && (a.retired() || !b.retired()) && (a.synced() || !b.synced()) && covers(a.runs(), b.runs());
+    }
+
+    private static boolean covers(RunHistory a, RunHistory b) {
+        int byStart = a.start().compareTo(b.start());
+        Comparator<Run> byRun = Comparator.comparingLong(Run::id)
+                .thenComparingLong(run -> run.start().packed());
+        return byStart != 0
+                ? byStart > 0
+                : Arrays.compare(a.runs().toArray(Run[]::new), b.runs().toArray(Run[]::new), byRun) >= 0;
     }
 }

@@ -15,6 +15,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
@@ -107,13 +108,17 @@ public final class Values {
                     List.of("", "a", "b", "a\nb", "eu.example:7001", "http://eu.example:8080"))
             .list(0, 2);
 
+    private static final Gen<RunHistory.Run> RUN =
+            random -> new RunHistory.Run(random.pick(List.of(1L, 2L, -1L)), new HybridTimestamp(NATURAL.draw(random)));
+
     public static final Gen<ClusterMember> MEMBER = random -> new ClusterMember(
             NATURAL.draw(random),
             ADDRESSES.draw(random),
             ADDRESSES.draw(random),
             random.chance(30),
             ClusterMember.MAIN_CELL,
-            random.coin());
+            random.coin(),
+            new RunHistory(RUN.list(0, 2).draw(random)));
 
     public static final Gen<MemberTable> MEMBER_TABLE = random -> {
         MemberTable table = MemberTable.EMPTY;

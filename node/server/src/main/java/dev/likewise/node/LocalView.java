@@ -14,7 +14,7 @@ import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.telemetry.Health;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
 import java.time.Instant;
@@ -40,8 +40,8 @@ record LocalView(NodeConfig config, Engine engine, PeerLinks links, SiblingLinks
     }
 
     @Override
-    public Standing standing() {
-        return links.standing();
+    public MembershipStatus membershipStatus() {
+        return links.membershipStatus();
     }
 
     @Override

@@ -76,9 +76,11 @@ class ReadinessTest {
         assertThat(Scrape.get(admin, "/readyz?for=writes").statusCode()).isEqualTo(503);
     }
 
-    /** A missed cutover also stops reads. */
+    /** A conflict and a missed cutover also stop reads. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "MISSED_CUTOVER")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"CONFLICT", "MISSED_CUTOVER"})
     void everyFaultMakesANodeYieldToItsSibling(Fault fault) throws Exception {
         try (NodeInstance node = NodeInstance.start(cluster.config("us", "us-2"), Optional.empty())) {
             awaitReady(node.http.adminAddress());

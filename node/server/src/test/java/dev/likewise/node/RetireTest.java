@@ -15,7 +15,6 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.testkit.Slow;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -173,16 +172,17 @@ class RetireTest {
             Node eu = cluster.start(newDisk);
             ReplicaId second = eu.view().self();
             await().until(() -> us.view().members().isRetired(first));
-            await().until(() -> !Files.exists(dir.resolve("new/previous-incarnations")));
             TestCluster.awaitTotals(50, us, eu);
             assertThat(eu.view().warnings()).isEmpty();
 
             try (Node back = Node.start(oldDisk)) {
-                await().until(() -> !back.view().self().equals(first));
-                await().untilAsserted(() -> assertThat(back.view().warnings())
-                        .anyMatch(warning -> warning.contains(second + " has the same region and name")));
+                await().untilAsserted(
+                                () -> assertThat(back.view().health().issues().toString())
+                                        .contains("a node with its name is running"));
 
-                assertThat(back.view().members().retired()).containsExactly(first);
+                assertThat(back.view().self()).isEqualTo(first);
+                assertThat(us.view().members().active())
+                        .containsExactlyInAnyOrder(us.view().self(), second);
             }
         }
     }

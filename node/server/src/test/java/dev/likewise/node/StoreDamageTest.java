@@ -211,12 +211,15 @@ class StoreDamageTest {
     }
 
     @Test
-    void loneNodeWhoseStoreIsGoneCannotFoundAnotherCluster() throws Exception {
+    void loneNodeWhoseStoreIsGoneFoundsNoOtherCluster() throws Exception {
         likes(cluster.bootstrap("us"), 0, 50);
         cluster.stop("us");
         Files.move(dir.resolve("us/db"), dir.resolve("moved"));
 
-        assertThatThrownBy(() -> cluster.bootstrap("us")).hasMessageContaining("is not empty and holds no store");
+        Node again = cluster.start(cluster.config("us"));
+
+        assertThat(again.view().members().cluster().isNone()).isTrue();
+        assertThat(again.writes().rejection()).isPresent();
     }
 
     private NodeConfig withoutBackgroundChecks(String region) {

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class TestCluster implements AutoCloseable {
 
     private final Path dir;
     private final Map<String, Node> nodes = new LinkedHashMap<>();
+    private final Map<Path, Integer> gossipPorts = new HashMap<>();
     private final LocalRegions regions = new LocalRegions();
 
     public TestCluster(Path dir) {
@@ -115,15 +117,20 @@ public final class TestCluster implements AutoCloseable {
         return taken(config, Node.start(withFixedPorts(config)));
     }
 
-    /** Replaces port 0, because a node releases its ports while it re-bootstraps, and any socket may take such a port. */
-    private static NodeConfig withFixedPorts(NodeConfig config) {
+    /** Replaces port 0, because a node releases its ports while it re-bootstraps, and any socket may take such a port. As on a real machine, a node keeps its gossip address when it restarts. */
+    private NodeConfig withFixedPorts(NodeConfig config) {
         NodeConfig fixed = config;
         for (String port : List.of("http", "admin", "gossip", "redis")) {
             if (config.flags().contains("--" + port + "=127.0.0.1:0")) {
-                fixed = fixed.with(port, "127.0.0.1:" + FreePorts.next());
+                fixed = fixed.with(
+                        port, "127.0.0.1:" + (port.equals("gossip") ? gossipPort(config) : FreePorts.next()));
             }
         }
         return fixed;
+    }
+
+    private int gossipPort(NodeConfig config) {
+        return gossipPorts.computeIfAbsent(config.data(), unused -> FreePorts.next());
     }
 
     private Node taken(NodeConfig config, Node node) {

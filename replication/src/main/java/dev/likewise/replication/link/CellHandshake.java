@@ -3,7 +3,6 @@ package dev.likewise.replication.link;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.link.Handshake.Rejected;
 import dev.likewise.replication.proto.RejectionFrame;
 import java.util.List;
@@ -25,8 +24,8 @@ record CellHandshake(Side own, Side peer) {
      *     that of its cell state
      */
     record Side(ReplicaId id, MemberTable members, boolean joining) {
-        static Side of(Party party) {
-            return new Side(party.id(), party.members(), !party.isComplete());
+        static Side of(NodeSummary node) {
+            return new Side(node.id(), node.members(), !node.isComplete());
         }
 
         String cell() {
@@ -69,7 +68,7 @@ record CellHandshake(Side own, Side peer) {
         }
     }
 
-    static CellHandshake between(Party local, Party remote) {
+    static CellHandshake between(NodeSummary local, NodeSummary remote) {
         Side own = Side.of(local);
         Side peer = Side.of(remote);
         return new CellHandshake(own.withMapOf(peer), peer.withMapOf(own));
@@ -124,16 +123,6 @@ record CellHandshake(Side own, Side peer) {
                 .map(receiver -> new Rejected(
                         RejectionFrame.Code.CELL,
                         node + " can join only after " + host.state() + " has split into " + receiver.name()));
-    }
-
-    /**
-     * Whether the peer is listed as a member but holds other users, so that it can never return. That happens to a new
-     * node with peers in two cells, both of which admit it while it accepts only the first.
-     */
-    boolean hasPeerSettledElsewhere() {
-        UserRange ours = own.state().held();
-        UserRange theirs = peer.state().held();
-        return own.members().isActive(peer.id()) && !ours.contains(theirs.from()) && !theirs.contains(ours.from());
     }
 
     /** Whether this node has missed a cutover in which the peer took part. */

@@ -3,8 +3,15 @@ package dev.likewise.replication.link;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
+import dev.likewise.replication.link.DecisionTable.Decision;
+import dev.likewise.replication.link.DecisionTable.Fact;
+import dev.likewise.replication.link.DecisionTable.Lineage;
+import dev.likewise.replication.link.DecisionTable.State;
+import dev.likewise.replication.link.Encounters.Encounter;
 import dev.likewise.replication.link.Handshake.Rejected;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.LinkDriver.Successor;
@@ -19,6 +26,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
+import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
@@ -26,20 +34,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * The state machine for all links of one node. Not thread-safe: the {@link LinkDriver} calls every method from one
  * thread.
  *
  * <p>It validates incoming frames and routes them to the shards, and sends the shards' messages. It also decides when
- * to dial ({@link PeerDialer}), which peers to reject ({@link Handshake}, {@link MemberHandshake}),
- * which of two duplicate connections to keep ({@link Links}), when to start a cluster ({@link Founding}), and when to
- * give up the store ({@link Succession}).
+ * to dial ({@link PeerDialer}), which peers to accept ({@link Handshake}, {@link DecisionTable}), which of two
+ * duplicate connections to keep ({@link Links}), and when to give up the store ({@link RebuildPlanner}).
  */
 public final class Gossip {
     private static final int REASON_CHARS_MAX = 300;
@@ -52,18 +61,29 @@ public final class Gossip {
     private final PeerDialer dialer;
     private final Links links;
     private final Membership members;
-    private final Succession succession;
+    private final Encounters encounters;
+    private final Namesakes namesakes;
+    private final RebuildPlanner planner;
 
-    /** A random id for this run of the node, which distinguishes it from a node running on a copy of its disk. */
-    private final long run;
+    /** The addresses of this replica's previous run. Another process that responds there makes this one a copy. */
+    private final List<String> formerAddresses;
 
     /** The configured peer addresses with which no handshake has succeeded yet. */
     private final Set<String> unmet;
     /** The addresses of cells that have left in a split. The {@code peer} setting may still list them. */
     private final Set<String> separatedAddresses = new TreeSet<>();
 
-    private Optional<PreviousIncarnations> previousIncarnations = Optional.empty();
-    private Optional<Founding> founding = Optional.empty();
+    /** The former addresses that this node has yet to try. It dials them before any other. */
+    private final Set<String> untried = new TreeSet<>();
+
+    private OptionalLong firstDialTicks = OptionalLong.empty();
+
+    /** Whether a peer has sent a report after its Hello, which shows that it has accepted this process. */
+    private boolean isAccepted;
+
+    /** Whether this node has stopped trying, because it would otherwise take over when its namesake next restarts. */
+    private boolean isNameTaken;
+
     private String health = "";
     private CellState confirmed = CellState.NONE;
     private boolean allPeersContacted;
@@ -74,9 +94,9 @@ public final class Gossip {
      * @param settings limits and the cluster's identity
      * @param self this replica
      * @param addresses the addresses to announce to peers; this class chooses their version
-     * @param members the durable member table
+     * @param members the durable member table, in which {@link #withNewRun} has begun this run
      * @param views returns the durable views of all shards, by number; must not block
-     * @param jitter randomness for the dial backoff and for the id of this run
+     * @param jitter randomness for the dial backoff
      * @param driver owns the sockets
      * @param region receives the links to the other nodes of this region
      */
@@ -94,15 +114,34 @@ public final class Gossip {
         this.views = views;
         this.driver = driver;
         this.region = region;
-        this.run = jitter.nextLong();
-        this.handshake = new Handshake(settings, self, run);
+        this.handshake = new Handshake(settings, self);
         this.dialer = new PeerDialer(settings, jitter);
         this.links = new Links(self);
         this.members = new Membership(self, addresses, members);
-        this.succession = new Succession(self, settings);
+        this.encounters = new Encounters(settings);
+        this.namesakes = new Namesakes(links, encounters, settings.linkTimeoutMillis());
+        this.planner = new RebuildPlanner(self, links, encounters);
+        this.formerAddresses = members.get(self).gossip();
+        if (!settings.peers().isEmpty() || !this.members.dialable().isEmpty()) {
+            untried.addAll(formerAddresses);
+        }
         this.unmet = new TreeSet<>(settings.peers());
         // Members that this node knew before its restart count as met.
         members.asMap().values().forEach(member -> unmet.removeAll(member.gossip()));
+    }
+
+    /**
+     * Returns the member table of a process that is starting. The driver saves it before the shards change the store,
+     * unless the store cannot be written.
+     *
+     * @param run a random id
+     */
+    public static MemberTable withNewRun(NodeStore store, ReplicaId self, long run) {
+        HybridTimestamp clock = IntStream.range(0, store.shards())
+                .mapToObj(shard -> store.shard(shard).state().clock())
+                .reduce(HybridTimestamp.ZERO, HybridTimestamp::max);
+        MemberTable stored = store.members();
+        return stored.withRuns(self, stored.get(self).runs().then(run, clock));
     }
 
     /** Returns an id for a connection that the driver has accepted. */
@@ -122,20 +161,17 @@ public final class Gossip {
         added.markActivity(now.ticks());
         links.add(added);
         // The other side is not identified yet, so the Hello omits this node's health. Nor does it vouch for the
-        // membership, because this node may start a cluster and purge before it learns of the other side.
+        // membership, which may not include the other side.
         ReportedState state = new ReportedState(members.table(), views.get(), false, "", false);
-        boolean replaces =
-                previousIncarnations.filter(PreviousIncarnations::isPending).isPresent() && !own().isComplete();
-        driver.write(link, added.hello(now, settings, own(), run, replaces, region.isServing(), state));
+        driver.write(link, added.hello(now, settings, own(), region.isServing(), state));
     }
 
     private boolean isInactive() {
-        return stopped
-                || previousIncarnations.filter(PreviousIncarnations::hasGivenUp).isPresent();
+        return stopped || isNameTaken;
     }
 
-    private Party own() {
-        return Party.local(self, members.table(), views.get(), succession.isDamaged());
+    private NodeSummary own() {
+        return NodeSummary.local(self, members.table(), views.get(), planner.isDamaged());
     }
 
     private boolean isRetired() {
@@ -187,10 +223,6 @@ public final class Gossip {
 
     private void deliver(Now now, Link link, int shard, Message message) {
         link.peerReports.checkShard(shard);
-        if (!link.peerReports.cluster().equals(members.table().cluster())) {
-            // The peer was empty at its last report, and may have joined another cluster since.
-            return;
-        }
         if (message instanceof Message.Ack ack) {
             // Responses are released without waiting for the shard, which may itself be waiting for a sync.
             region.acknowledged(now, link.peer(), shard, ack.applied());
@@ -216,72 +248,119 @@ public final class Gossip {
         Build build = Handshake.buildOf(hello);
         link.protocol = settings.build().negotiate(build).orElseThrow();
         link.peerVersion = build.version();
-        Party peer = link.party(ReplicaId.parse(hello.getReplica()));
-        if (peer.cluster().equals(members.table().cluster())
-                && peer.members().get(peer.id()).cell().equals(members.cell())) {
+        NodeSummary peer = link.summary(ReplicaId.parse(hello.getReplica()));
+        if (peer.id().equals(self) && peer.run() == own().run()) {
+            reject(now, link, RejectionFrame.Code.SELF, "this is the same replica, " + self);
+            return;
+        }
+        if (peer.id().equals(self) && link.dialed && (isOwn(link.address) || formerAddresses.contains(link.address))) {
+            members.detach();
+        }
+        Lineage lineage = learnFrom(now, peer);
+        if (lineage == Lineage.SAME && !peer.id().equals(self)) {
             region.greeted(now, peer.id(), hello.getServing());
         }
-        MemberHandshake.Judgment judgment =
-                new MemberHandshake(links, succession).check(own(), peer, hello, link, now.ticks());
-        updateMembers(now, judgment.members());
-        Optional<Rejected> rejected = judgment.rejection();
-        if (own().isStrangerTo(peer)) {
-            // It cannot reveal an unknown member of this cluster.
+        // The cell map may have retired this node, which closes all connections.
+        if (links.get(link.id).isPresent()) {
+            decide(now, link, peer, lineage, hello.getDialedAddress());
+        }
+    }
+
+    /** Nodes of one cluster exchange their cell maps even if they part, which is how one half learns of a cutover. */
+    private Lineage learnFrom(Now now, NodeSummary peer) {
+        Lineage lineage = own().lineageOf(peer);
+        boolean isRelated = lineage == Lineage.SAME || lineage == Lineage.OTHER_CELL;
+        updateMembers(now, isRelated ? CellHandshake.between(own(), peer).own().members() : members.table());
+        return lineage;
+    }
+
+    private void decide(Now now, Link link, NodeSummary peer, Lineage lineage, String dialedAddress) {
+        NodeSummary own = own();
+        Set<Fact> facts = planner.factsAbout(own, peer);
+        NodeSummary.addIf(facts, Fact.DIALED, link.dialed);
+        NodeSummary.addIf(facts, Fact.ADDRESSED, isAddressed(own, peer, dialedAddress));
+        NodeSummary.addIf(facts, Fact.UNVERIFIED, isUnverified(own, peer, lineage, link));
+        Optional<Encounter> met = Optional.empty();
+        if (lineage != Lineage.OTHER_CELL && peer.state() != State.EMPTY && !facts.contains(Fact.UNVERIFIED)) {
+            met = Optional.of(encounters.met(peer, link, now.ticks()));
+            namesakes.addFacts(facts, own, met.get());
+        }
+        if (lineage == Lineage.OTHER_CLUSTER && !(own.isSoleFounder() && own.shouldJoin(peer))) {
+            // It cannot reveal an unknown member. A node that is to join it must not purge, or it could not join.
             dialer.address(link.id).ifPresent(unmet::remove);
         }
-        if (links.get(link.id).isEmpty()) {
-            // This node has just retired itself, which closes all connections.
-            return;
-        }
-        if (rejected.isEmpty()) {
-            accept(now, link, peer, hello);
-        } else if (isRetired() && succession.isDonor(own(), peer) && !isUninvited(link, peer, hello)) {
-            link.donor = Optional.of(peer);
-        } else {
-            boolean offersSnapshot = peer.isRetired()
-                    && own().canDonateTo(peer)
-                    && region.isServing()
-                    && succession
-                            .askingSince(peer, link, now.ticks())
-                            .filter(driver::isIntactSince)
-                            .isPresent();
-            reject(now, link, rejected.get(), offersSnapshot);
+        link.isOfOwnSide = lineage == Lineage.SAME || facts.contains(Fact.CHOSEN);
+        Decision decision = DecisionTable.decide(lineage, own.state(), peer.state(), facts);
+        switch (decision) {
+            case LINK -> accept(now, link, peer);
+            case ADOPT -> redialWith(now, link, MemberTable.merge(members.table(), peer.members()));
+            case CLAIM -> {
+                members.claim(peer, wallTime(now));
+                redialWith(now, link, members.table());
+            }
+            case WAIT -> drop(now, link, Handshake.waiting(own, peer, facts));
+            case RETIRE ->
+                retireSelf(now, Handshake.explain(decision, own, peer).reason());
+            case REBUILD -> link.donor = Optional.of(peer);
+            case RETIRE_PEER, REJECT, NAME_TAKEN, CONFLICT -> {
+                boolean offersSnapshot = !facts.contains(Fact.NAME_IN_USE)
+                        && met.filter(this::mayDonateTo).isPresent();
+                reject(now, link, Handshake.explain(decision, own, peer), offersSnapshot);
+                if (decision == Decision.RETIRE_PEER) {
+                    updateMembers(
+                            now, members.table().with(peer.id(), peer.members().get(peer.id())));
+                }
+            }
         }
     }
 
-    /** Also learns the peer's cell map. */
-    private CellHandshake compareCells(Now now, Party peer) {
-        CellHandshake cells = CellHandshake.between(own(), peer);
-        updateMembers(now, cells.own().members());
-        return cells;
+    private static HybridTimestamp wallTime(Now now) {
+        return HybridTimestamp.ofMicros(Math.max(0, Math.min(now.wallMicros(), HybridTimestamp.MAX_MICROS)));
     }
 
-    private void accept(Now now, Link link, Party peer, HelloFrame hello) {
-        if (isUninvited(link, peer, hello)) {
-            drop(now, link, "this node is empty, and asks its own peers first");
-            return;
+    /** A member that is in service listens only to peers that it knows, because any other may have joined a copy of it. */
+    private boolean isAddressed(NodeSummary own, NodeSummary peer, String dialedAddress) {
+        return peer.members().get(self).gossip().contains(dialedAddress)
+                && !peer.id().equals(self)
+                && own.forks(peer).contains(self)
+                && (!isAccepted || own.members().asMap().containsKey(peer.id()));
+    }
+
+    /** A joining node has no watermarks yet, so it trusts a new run only if it has dialed it, or has heard of it. */
+    private static boolean isUnverified(NodeSummary own, NodeSummary peer, Lineage lineage, Link link) {
+        RunHistory known = own.runsOf(peer.id());
+        if (lineage == Lineage.OTHER_CLUSTER || known.equals(RunHistory.NONE) || known.current() == peer.run()) {
+            return false;
         }
-        if (own().hasPurgedBeyond(peer)) {
-            // The peer may have caught up over another connection since. If not, it sees that in this node's Hello.
-            drop(now, link, "the Hello of " + peer.id() + " is older than the tombstones that this node has purged");
-            return;
-        }
+        return known.endOf(peer.run())
+                .map(end -> peer.heardUntil(peer.id()).compareTo(end) <= 0)
+                .orElse(own.state() == State.JOINING && lineage == Lineage.SAME && !link.dialed);
+    }
+
+    /** A node that only waits to join another cluster can donate, because an operator may prefer the other direction. */
+    private boolean mayDonateTo(Encounter met) {
+        return met.peer().isRetired()
+                && own().canDonateTo(met.peer())
+                && (region.isServing() || membershipStatus().obstacle() == MembershipStatus.Obstacle.OTHER_CLUSTER)
+                && driver.isIntactSince(met.since());
+    }
+
+    /** The peer has decided on a Hello that no longer describes this node. */
+    private void redialWith(Now now, Link link, MemberTable table) {
+        drop(now, link, LinkStatus.NOT_DIALED);
+        updateMembers(now, table);
+        dialer.resetBackoff();
+    }
+
+    private void accept(Now now, Link link, NodeSummary peer) {
         dialer.identified(link.id, peer.id()).ifPresent(unmet::remove);
         link.identified(peer.id());
+        encounters.linked(peer);
         if (links.wins(link)) {
             establish(now, link, peer.id());
         } else {
             reject(now, link, RejectionFrame.Code.DUPLICATE, "another connection to " + peer.id() + " already exists");
         }
-    }
-
-    /** An empty node must not fall to a cluster that dials it by mistake, before its own peers have responded. */
-    private boolean isUninvited(Link link, Party peer, HelloFrame hello) {
-        return !link.dialed
-                && members.table().cluster().isNone()
-                && !peer.cluster().isNone()
-                && !unmet.isEmpty()
-                && peer.namesakesAt(hello.getDialedAddress(), own()).noneMatch(peer.members()::isActive);
     }
 
     /** Ignores a repeated Hello, but rejects one from another replica, because a link belongs to one peer. */
@@ -300,8 +379,6 @@ public final class Gossip {
         members.table().get(peer).gossip().forEach(unmet::remove);
         links.to(peer).ifPresent(older -> drop(now, older, "replaced by a newer connection"));
         links.markUp(link);
-        succession.linked(peer);
-        announceCluster(now, link);
         dialer.succeeded(link.id);
         boolean ofOwnCell = members.table().get(peer).cell().equals(members.cell());
         region.up(now, peer, ofOwnCell, frame -> driver.write(link.id, frame), link.peerReports.views());
@@ -319,27 +396,24 @@ public final class Gossip {
         if (!links.isUp(link)) {
             return;
         }
+        isAccepted = true;
         region.reported(now, link.peer(), link.peerReports.views(), link.pings.offsetMicros());
         for (int shard : shards) {
             driver.deliver(shard, new Input.PeerReport(link.peer(), link.peerReports.view(shard)));
         }
     }
 
-    /** Closes the link instead if the peer has joined another cluster, or is now in the other half of a split. */
+    /** Closes the link instead if the peer has accepted a copy, or is now in the other half of a split. */
     private void mergeTableOf(Now now, Link link) {
-        Party peer = link.party(link.peer());
-        Optional<Rejected> rejected = own().isStrangerTo(peer)
-                ? Optional.of(Handshake.stranger(own(), peer))
-                : compareCells(now, peer).checkCells();
-        if (links.isUp(link)) {
-            rejected.ifPresentOrElse(why -> reject(now, link, why), () -> merge(now, peer.members()));
+        NodeSummary peer = link.summary(link.peer());
+        Lineage lineage = learnFrom(now, peer);
+        if (!links.isUp(link)) {
+            return;
         }
-    }
-
-    /** Does not wait for the next heartbeat, because the peer ignores this node's shards until it knows their cluster. */
-    private void announceCluster(Now now, Link link) {
-        if (!link.announcedCluster().equals(members.table().cluster())) {
-            driver.write(link.id, link.heartbeat(now, localState()));
+        switch (lineage) {
+            case SAME -> merge(now, peer.members());
+            case OTHER_CELL -> reject(now, link, Handshake.explain(Decision.REJECT, own(), peer));
+            case COPY, OTHER_CLUSTER -> reject(now, link, Handshake.conflict(own(), peer));
         }
     }
 
@@ -364,11 +438,10 @@ public final class Gossip {
                 links.to(retired).ifPresent(link -> dismiss(now, link, table));
             }
             if (isRetired() && !wasRetired) {
-                Rejected why = succession.isDamaged() ? Handshake.damaged(self) : Handshake.retired(self, table);
+                Rejected why = planner.isDamaged() ? Handshake.damaged(self) : Handshake.retired(self, table);
                 List.copyOf(links.open()).forEach(link -> reject(now, link, why));
                 dialer.resetBackoff();
             }
-            links.up().forEach(link -> announceCluster(now, link));
         });
     }
 
@@ -406,20 +479,17 @@ public final class Gossip {
         rejection.getRejectionBuilder().setOffersSnapshot(offersSnapshot);
         driver.write(link.id, rejection.build());
         drop(now, link, "rejected: " + reason, true);
-        if (code == RejectionFrame.Code.COPY) {
-            retireSelf(now, reason);
-        }
     }
 
     private void rejected(Now now, Link link, RejectionFrame rejection) {
         String reason = oneLine(rejection.getReason());
         if (rejection.getOffersSnapshot()
-                && link.donor.filter(donor -> succession.isDonor(own(), donor)).isPresent()) {
-            replaceWith(now, succession.joining(own(), link.donor.get()));
+                && link.donor
+                        .filter(donor -> planner.decide(own(), donor) == Decision.REBUILD)
+                        .isPresent()
+                && driver.hasRoomForRebuild()) {
+            replaceWith(now, planner.joining(own(), link.donor.get()));
             return;
-        }
-        if (rejection.getCode() == RejectionFrame.Code.NAME_TAKEN) {
-            previousIncarnations.ifPresent(incarnations -> incarnations.nameTaken(now.ticks()));
         }
         if (rejection.getCode() == RejectionFrame.Code.SELF) {
             dialer.markSelf(link.id).ifPresent(unmet::remove);
@@ -430,6 +500,10 @@ public final class Gossip {
             driver.reportEvent(new LinkEvent(LinkEvent.Kind.REJECTED_BY_PEER, name(link), reason));
         }
         drop(now, link, "rejected by the peer: " + reason, true);
+        if (rejection.getCode() == RejectionFrame.Code.NAME_TAKEN && link.isOfOwnSide && !isAccepted) {
+            isNameTaken = true;
+            List.copyOf(links.open()).forEach(other -> drop(now, other, reason));
+        }
     }
 
     private void replaceWith(Now now, Successor successor) {
@@ -491,13 +565,9 @@ public final class Gossip {
             return;
         }
         updateMembers(now, members.table());
-        succession.tick(now.ticks());
-        if (members.table().cluster().isNone() && unmet.isEmpty()) {
-            founding.flatMap(waiting -> waiting.tick(now.ticks(), members.table()))
-                    .ifPresent(cluster -> updateMembers(now, members.table().with(cluster)));
-        }
-        previousIncarnations.ifPresent(incarnations ->
-                incarnations.tick(now.ticks(), members.table()).forEach(incarnation -> retire(now, incarnation)));
+        encounters.expire(now.ticks());
+        planner.tick(this::own);
+        namesakes.silent(self, members.table(), now.ticks()).forEach(namesake -> retire(now, namesake));
         announceIfAllPeersContacted();
         for (Link link : List.copyOf(links.open())) {
             if (now.ticks() - link.lastReceivedTicks() >= settings.linkTimeoutMillis()) {
@@ -507,7 +577,7 @@ public final class Gossip {
             }
         }
         region.tick(now);
-        Optional<Successor> lastCopy = isRetired() ? succession.lastCopy(own()) : Optional.empty();
+        Optional<Successor> lastCopy = isRetired() ? planner.lastCopy(own()) : Optional.empty();
         lastCopy.ifPresentOrElse(successor -> replaceWith(now, successor), () -> dial(now));
     }
 
@@ -590,11 +660,17 @@ public final class Gossip {
         dialer.skip(separatedAddresses);
         Set<String> addresses = members.dialable();
         if (isRetired()) {
-            succession.addresses(own()).forEach(addresses::add);
+            planner.addresses(own()).forEach(addresses::add);
         }
+        dialer.targets().stream().filter(PeerDialer.Target::isTried).forEach(target -> untried.remove(target.address));
+        addresses.addAll(untried);
         dialer.setMemberAddresses(addresses);
+        // A peer that has been away cannot tell a recent copy from the member. The wait is short, because a former
+        // address may not respond at all.
+        firstDialTicks = OptionalLong.of(firstDialTicks.orElse(now.ticks()));
+        boolean holdsBack = !untried.isEmpty() && now.ticks() - firstDialTicks.getAsLong() < settings.heartbeatMillis();
         for (PeerDialer.Target target : dialer.due(now.ticks(), links.peers())) {
-            if (!isConnected(target.address)) {
+            if (untried.contains(target.address) || !(holdsBack || isConnected(target.address))) {
                 long link = nextLinkId();
                 dialer.dialing(target, link);
                 driver.dial(link, target.address);
@@ -627,10 +703,10 @@ public final class Gossip {
     /**
      * Retires a replica at an operator's request.
      *
-     * @throws IllegalStateException if it may have the only complete copy; the message includes the remedy
+     * @throws Refusal if it may have the only complete copy
      */
     public void requestRetirement(Now now, ReplicaId replica) {
-        succession.checkRetirement(own(), links, replica);
+        planner.checkRetirement(own(), replica);
         retire(now, replica);
     }
 
@@ -640,7 +716,13 @@ public final class Gossip {
      */
     public void retireSelf(Now now, String reason) {
         if (!isRetired()) {
-            succession.begin(reason, Optional.empty());
+            if (formerAddresses.stream().anyMatch(this::isOwn)
+                    && !own().runsOf(self).isDetached()) {
+                // It was reverted in place. A peer that knows more of its past would take this one's peers for a
+                // copy's.
+                members.claim(own(), wallTime(now));
+            }
+            planner.begin(reason);
             retire(now, self);
         }
     }
@@ -650,71 +732,37 @@ public final class Gossip {
      * from now on. Idempotent.
      */
     public void storeDamaged(Now now, String reason) {
-        succession.damaged(reason);
+        planner.damaged(reason);
         retire(now, self);
     }
 
-    /** Throws what {@link #acceptLoss} would throw, and changes nothing. */
-    public void checkLoss(boolean force) {
-        succession.founding(own(), force);
-    }
-
     /**
-     * Founds a new cluster on what is readable in a damaged store, at an operator's request.
-     *
-     * @param force whether to do so although another node may have a better copy
-     * @throws IllegalStateException if the loss may be avoidable; the message includes the remedy
-     */
-    public void acceptLoss(Now now, boolean force) {
-        if (!stopped) {
-            replaceWith(now, succession.founding(own(), force));
-        }
-    }
-
-    /**
-     * Returns the node from which {@link #join} would take a snapshot, and changes nothing.
-     *
-     * @param force whether to accept one that {@linkplain Standing.Conflict#undoesRemovals undoes removals}
-     * @throws IllegalStateException if there is none; the message includes the remedy
-     */
-    public ReplicaId donorIn(ClusterId cluster, boolean force) {
-        return succession.chooseDonor(own(), standing().conflicts(), cluster, force);
-    }
-
-    /**
-     * Ends a {@linkplain Standing.Conflict conflict} at an operator's request, by retiring this replica in order to join
+     * Ends a {@linkplain MembershipStatus.Conflict conflict} at an operator's request, by retiring this replica in order to join
      * the other side. If the donor disappears before it has offered a snapshot, the node stays on its own side.
      *
-     * @param donor see {@link #donorIn}
+     * @param force whether to accept a donor that {@linkplain MembershipStatus.Conflict#undoesRemovals undoes removals}
+     * @param dryRun whether to change nothing
+     * @return the donor
+     * @throws Refusal if there is none
      */
-    public void join(Now now, ReplicaId donor) {
-        succession.begin("an operator has told this node to join " + donor.fullName(), Optional.of(donor));
-        retire(now, self);
-    }
-
-    /** Lets this node start a cluster if its peers are empty too. See {@link Founding} for the grace period. */
-    public void allowFounding(long graceMillis) {
-        founding = Optional.of(new Founding(self, links, graceMillis));
+    public ReplicaId join(Now now, ClusterId cluster, boolean force, boolean dryRun) {
+        if (isNameTaken) {
+            throw new Refusal(Refusal.Reason.NAME_TAKEN, self);
+        }
+        NodeSummary donor = planner.chooseDonor(own(), cluster, force);
+        if (!driver.hasRoomForRebuild()) {
+            throw new Refusal(Refusal.Reason.NO_ROOM, donor.id());
+        }
+        if (!dryRun) {
+            planner.join(donor, force);
+            retire(now, self);
+        }
+        return donor.id();
     }
 
     /** Returns the problems with this node's membership that may need an operator. */
-    public Standing standing() {
-        return succession.standing(
-                own(),
-                links,
-                previousIncarnations.filter(PreviousIncarnations::isRejected).isPresent(),
-                founding.isPresent());
-    }
-
-    /**
-     * Retires the {@link PreviousIncarnations} of a node that started with an empty disk. The driver calls this at
-     * every startup until {@code whenDone} has run once.
-     *
-     * @param whenDone runs when a peer has stored the retirements, or when there is nothing to retire
-     */
-    public void retirePreviousIncarnations(Runnable whenDone) {
-        previousIncarnations =
-                Optional.of(new PreviousIncarnations(self, links, settings.linkTimeoutMillis(), whenDone));
+    public MembershipStatus membershipStatus() {
+        return planner.membershipStatus(own(), isAccepted, isNameTaken);
     }
 
     /** Returns the connected peers that have reported, and therefore stored, the retirement of a replica. */

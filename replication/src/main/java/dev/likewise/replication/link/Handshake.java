@@ -3,28 +3,27 @@ package dev.likewise.replication.link;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.replication.link.DecisionTable.Decision;
+import dev.likewise.replication.link.DecisionTable.Fact;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RejectionFrame;
 import dev.likewise.replication.wire.Build;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Checks the Hello of a peer. */
+/** Checks the settings in the Hello of a peer, and explains each rejection in the logs of both sides. */
 final class Handshake {
     /** Why a Hello is rejected: a code for the peer, and a message for the operators of both sides. */
     record Rejected(RejectionFrame.Code code, String reason) {}
 
     private final GossipSettings settings;
     private final ReplicaId self;
-    private final long run;
 
-    /**
-     * @param run the random id of this run
-     */
-    Handshake(GossipSettings settings, ReplicaId self, long run) {
+    Handshake(GossipSettings settings, ReplicaId self) {
         this.settings = settings;
         this.self = self;
-        this.run = run;
     }
 
     /**
@@ -51,12 +50,6 @@ final class Handshake {
                             + ", spread " + placement.spread() + "); these are fixed when a cluster is created");
         }
         ReplicaId peer = ReplicaId.parse(hello.getReplica());
-        if (peer.equals(self) && hello.getRun() != run) {
-            return rejected(RejectionFrame.Code.COPY, copy(self));
-        }
-        if (peer.equals(self)) {
-            return rejected(RejectionFrame.Code.SELF, "this is the same replica, " + self);
-        }
         for (Map.Entry<String, String> own : settings.declarations().entrySet()) {
             String other = hello.getDeclarationsOrDefault(own.getKey(), own.getValue());
             if (!other.equals(own.getValue())) {
@@ -73,48 +66,75 @@ final class Handshake {
         return new Build(Gossip.oneLine(hello.getVersion()), hello.getMinProtocol(), hello.getProtocol());
     }
 
-    /** Rejects a node of another cluster with the same name. */
-    static Rejected stranger(Party own, Party peer) {
-        return new Rejected(
-                RejectionFrame.Code.CLUSTER,
-                own.id().fullName() + " is in cluster " + own.cluster() + " but "
-                        + peer.id().fullName() + " is in cluster " + peer.cluster()
-                        + (own.isInAnotherCellThan(peer)
-                                ? ", and they are in different cells; correct --peer or --cell"
-                                : "; correct --peer, or see 'likewise status' for how to merge them"));
+    /** Explains a decision that ends the connection with a rejection. */
+    static Rejected explain(Decision decision, NodeSummary own, NodeSummary peer) {
+        return switch (decision) {
+            case CONFLICT -> conflict(own, peer);
+            case NAME_TAKEN ->
+                new Rejected(
+                        RejectionFrame.Code.NAME_TAKEN,
+                        "another node called " + peer.id().fullName() + " is running in cluster " + own.cluster());
+            default -> CellHandshake.between(own, peer).checkCells().orElseGet(() -> behind(own, peer));
+        };
     }
 
-    static Rejected diverged(Party own, Party peer) {
-        return new Rejected(
-                RejectionFrame.Code.DIVERGED,
-                own.id().fullName() + " and " + peer.id().fullName() + " of cluster " + own.cluster()
-                        + " have each gone on without the other; see 'likewise status' for how to merge them");
+    static Rejected conflict(NodeSummary own, NodeSummary peer) {
+        String both = own.id().fullName() + " and " + peer.id().fullName();
+        if (own.hasOtherClusterId(peer)) {
+            return new Rejected(
+                    RejectionFrame.Code.CLUSTER,
+                    own.id().fullName() + " is in cluster " + own.cluster() + " but "
+                            + peer.id().fullName()
+                            + " is in cluster " + peer.cluster()
+                            + (own.isInAnotherCellThan(peer) ? ", and they are in different cells" : ""));
+        }
+        return own.forks(peer).stream()
+                .findFirst()
+                .map(member -> new Rejected(
+                        RejectionFrame.Code.COPY,
+                        "a node has started on an older copy of the store of " + member.fullName() + ", so " + both
+                                + " exchange no data"))
+                .orElseGet(() -> new Rejected(
+                        RejectionFrame.Code.DIVERGED,
+                        both + " of cluster " + own.cluster()
+                                + " each have changes that the other can no longer receive"));
     }
 
-    /** Rejects an older copy, whose deltas could bring back what a purged tombstone has removed. */
-    static Rejected outdated(Party older, Party current) {
-        return new Rejected(
-                RejectionFrame.Code.RETIRED,
-                current.id() + " has purged tombstones that " + older.id()
-                        + " does not have, so the latter re-bootstraps");
+    private static Rejected behind(NodeSummary own, NodeSummary peer) {
+        if (own.isDamaged() || peer.isDamaged()) {
+            return damaged(peer.isDamaged() ? peer.id() : own.id());
+        }
+        return CellHandshake.between(own, peer)
+                .checkHello()
+                .or(() -> Stream.of(own.id(), peer.id())
+                        .filter(node ->
+                                own.members().isRetired(node) || peer.members().isRetired(node))
+                        .findFirst()
+                        .map(node -> retired(node, own.members())))
+                .orElseGet(() -> new Rejected(
+                        RejectionFrame.Code.RETIRED,
+                        peer.id() + " has purged tombstones that " + own.id()
+                                + " does not have, so the latter re-bootstraps"));
+    }
+
+    /** Explains a decision to wait, for the status of the link. */
+    static String waiting(NodeSummary own, NodeSummary peer, Set<Fact> facts) {
+        if (own.cluster().isNone() || peer.cluster().isNone()) {
+            return (peer.cluster().isNone() ? peer : own).id().fullName()
+                    + " is empty, and joins only a member that it reaches through its own --peer";
+        }
+        if (facts.contains(Fact.NAME_IN_USE)) {
+            return "another node called " + peer.id().fullName() + " is connected";
+        }
+        return facts.contains(Fact.PEER_OLDER)
+                ? "this node has purged tombstones that " + peer.id() + " does not have"
+                : "this node has yet to verify the process that runs as " + peer.id();
     }
 
     static Rejected damaged(ReplicaId replica) {
         return new Rejected(
                 RejectionFrame.Code.RETIRED,
                 "the store of " + replica.fullName() + " is damaged; see 'likewise status' on that node");
-    }
-
-    static Rejected nameTaken(Party own, Party peer) {
-        return new Rejected(
-                RejectionFrame.Code.NAME_TAKEN,
-                peer.id().fullName() + " is still running in cluster " + own.cluster()
-                        + "; to replace it, stop it and restart the new node; to add a node, use another name and an empty directory");
-    }
-
-    /** Returns the reason for rejecting a node that runs on a copy of this disk. */
-    static String copy(ReplicaId self) {
-        return "another node runs as " + self + " too, on a copy of its disk; both re-bootstrap";
     }
 
     /** Rejects a retired replica. One whose cell has left is still active there and must not be told it is retired. */

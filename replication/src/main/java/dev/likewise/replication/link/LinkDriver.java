@@ -4,6 +4,9 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardState;
+import java.util.List;
 
 /**
  * The I/O that {@link Gossip} needs. Gossip calls these methods on its own thread. They must not block, throw, or call
@@ -39,6 +42,9 @@ public interface LinkDriver {
      */
     boolean isIntactSince(long ticks);
 
+    /** Returns whether the disk has room for a second store beside this one. */
+    boolean hasRoomForRebuild();
+
     /** Stops this replica, which is retired, and restarts the node as a new one. Called at most once. */
     void replaceWith(Successor successor);
 
@@ -51,15 +57,22 @@ public interface LinkDriver {
     record Successor(String reason, MemberTable members, Mode mode) {
         /** What becomes of the store. */
         public enum Mode {
-            /** It is quarantined, and the node joins with an empty one. */
+            /** It is quarantined, and the node joins with an empty one that {@link #inheritPurges inherits its purges}. */
+            REBUILD,
+            /** The same without the purges, which the other side of a conflict does not have. */
             JOIN,
             /** It is the last copy, so the new replica keeps it. */
-            KEEP,
-            /**
-             * It is damaged and is quarantined. The new replica {@linkplain MemberTable#foundedBy founds} a cluster on an
-             * empty store, into which it recovers what is readable.
-             */
-            FOUND
+            KEEP
+        }
+
+        /**
+         * Gives a new store the purged vectors of its predecessor, so that it takes no snapshot that undoes a removal.
+         * Idempotent, and durable on return.
+         */
+        public static void inheritPurges(NodeStore empty, List<ShardState> old) {
+            empty.initialize(old.stream()
+                    .map(state -> ShardState.EMPTY.withPurged(state.purged(), state.horizon()))
+                    .toList());
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.likewise.replication.link;
 
-import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Reports.ReportedState;
 import dev.likewise.replication.proto.Frame;
@@ -90,9 +89,12 @@ final class Links {
         final Pings pings = new Pings();
 
         /** The peer whose offer of a snapshot a retired node awaits on this connection. */
-        Optional<Party> donor = Optional.empty();
+        Optional<NodeSummary> donor = Optional.empty();
 
         boolean isPeerDamaged;
+
+        /** Whether the peer is of the cluster that this node belongs to or is joining. Only that decides on its name. */
+        boolean isOfOwnSide;
 
         /** The negotiated protocol version; 0 before the peer's Hello. */
         int protocol;
@@ -101,7 +103,6 @@ final class Links {
 
         private final Reports.Writer reports = new Reports.Writer();
         private ReplicaId peer;
-        private ClusterId announcedCluster = ClusterId.NONE;
         private long lastReceivedTicks;
         private long lastReportTicks;
 
@@ -123,8 +124,8 @@ final class Links {
         }
 
         /** The other side, as of its last report. */
-        Party party(ReplicaId replica) {
-            return new Party(replica, peerReports.members(), peerReports.views(), isPeerDamaged);
+        NodeSummary summary(ReplicaId replica) {
+            return new NodeSummary(replica, peerReports.members(), peerReports.views(), isPeerDamaged);
         }
 
         void markActivity(long ticks) {
@@ -136,14 +137,7 @@ final class Links {
         }
 
         /** Builds the first frame of the handshake. */
-        Frame hello(
-                Now now,
-                GossipSettings settings,
-                Party own,
-                long run,
-                boolean replaces,
-                boolean serving,
-                ReportedState known) {
+        Frame hello(Now now, GossipSettings settings, NodeSummary own, boolean serving, ReportedState known) {
             return Frame.newBuilder()
                     .setHello(HelloFrame.newBuilder()
                             .setProtocol(settings.build().maxProtocol())
@@ -154,18 +148,11 @@ final class Links {
                             .setSpread(settings.placement().spread())
                             .setReplica(own.id().toString())
                             .setDamaged(own.isDamaged())
-                            .setRun(run)
                             .setDialedAddress(dialed ? address : "")
-                            .setReplaces(replaces)
                             .setServing(serving)
                             .putAllDeclarations(settings.declarations())
                             .setReport(report(now, known)))
                     .build();
-        }
-
-        /** The cluster in this side's last report. */
-        ClusterId announcedCluster() {
-            return announcedCluster;
         }
 
         boolean isReportDue(Now now, long heartbeatMillis) {
@@ -183,7 +170,6 @@ final class Links {
 
         private ReportFrame.Builder report(Now now, ReportedState known) {
             lastReportTicks = now.ticks();
-            announcedCluster = known.members().cluster();
             ReportFrame.Builder report = reports.next(now, known).setSeen(peerReports.number());
             return peerReports.number() == 0
                     ? report

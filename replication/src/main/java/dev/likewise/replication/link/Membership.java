@@ -1,27 +1,31 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The member table that this node reports. Only this node may change its own addresses in it. */
+/** The member table that this node reports. Only this node may change its own addresses and runs in it. */
 final class Membership {
     private final ReplicaId self;
     private final ClusterMember addresses;
+    private final long run;
     private MemberTable table;
     private MemberTable announced;
 
     /**
      * @param addresses the addresses of this replica; this class chooses their version
-     * @param durable the table in the store
+     * @param durable the table in the store, in which the current run has begun
      */
     Membership(ReplicaId self, ClusterMember addresses, MemberTable durable) {
         this.self = self;
         this.addresses = addresses;
+        this.run = durable.get(self).runs().current();
         this.announced = durable;
         this.table = withOwnEntry(durable);
     }
@@ -41,6 +45,17 @@ final class Membership {
                 }
             }
         }
+    }
+
+    /** Makes this run the successor of everything that a peer knows of this replica, which is more than its store has. */
+    void claim(NodeSummary peer, HybridTimestamp now) {
+        RunHistory latest = table.with(self, peer.members().get(self)).get(self).runs();
+        table = table.withRuns(self, latest.supersededBy(run, HybridTimestamp.max(now, peer.heardUntil(self))));
+    }
+
+    /** Records that this store is a copy, so that no member takes it for the original, even after a restart. */
+    void detach() {
+        table = table.withRuns(self, table.get(self).runs().detached());
     }
 
     /** The cell of this node. */
@@ -74,7 +89,11 @@ final class Membership {
     }
 
     private MemberTable withOwnEntry(MemberTable received) {
-        return received.with(self, withCurrentAddresses(received.get(self), addresses));
+        RunHistory runs = received.get(self).runs();
+        // A peer that has accepted this run may remember one that started later, by a clock that was ahead.
+        MemberTable running =
+                runs.current() == run ? received : received.withRuns(self, runs.then(run, HybridTimestamp.ZERO));
+        return running.with(self, withCurrentAddresses(received.get(self), addresses));
     }
 
     /** Returns this node's entry, with an incremented version if its addresses changed and the version can grow. */

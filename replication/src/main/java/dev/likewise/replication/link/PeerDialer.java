@@ -53,6 +53,11 @@ final class PeerDialer {
             return rejected;
         }
 
+        /** Whether an attempt has had a result. */
+        boolean isTried() {
+            return peer != null || !reason.equals(LinkStatus.NOT_DIALED);
+        }
+
         /** Why there is no link. */
         String reason() {
             return reason;

@@ -279,10 +279,6 @@ final class Reports {
             return members.with(cell.state());
         }
 
-        ClusterId cluster() {
-            return members.cluster();
-        }
-
         PeerView view(int shard) {
             return views.get(shard);
         }

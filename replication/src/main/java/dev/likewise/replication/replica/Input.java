@@ -48,8 +48,6 @@ public sealed interface Input {
         void deriveRows(DeriveRows rows);
 
         void purgeEntries(PurgeCounterEntries purge);
-
-        void inheritHorizon(InheritHorizon inherited);
     }
 
     /**
@@ -370,14 +368,6 @@ public sealed interface Input {
         @Override
         public void accept(Visitor visitor) {
             visitor.purgeEntries(this);
-        }
-    }
-
-    /** Raises the horizon to that of the store from which all registers came. A restart drops the request. */
-    record InheritHorizon(HybridTimestamp horizon) implements Input {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.inheritHorizon(this);
         }
     }
 }

@@ -41,7 +41,6 @@ public final class Replica implements Stepper {
     private final int shard;
     private final ShardReader store;
     private final Rules rules;
-    private final boolean bootstrap;
 
     private final int batchRows;
 
@@ -114,7 +113,6 @@ public final class Replica implements Stepper {
         this.rules = rules;
         state = store.state();
         joining = beginning != StartMode.INITIALIZED && state.applied().equals(VersionVector.EMPTY);
-        bootstrap = beginning == StartMode.BOOTSTRAP;
 
         batchRows = settings.snapshots().chunkRows();
         clock = new HybridClock(settings.maxClockDriftMicros(), state.clock());
@@ -133,7 +131,7 @@ public final class Replica implements Stepper {
         writes = new WriteApplier(self, clock, rules, counting, log, lane, range);
         deltas = new RemoteDeltas(self, clock, rules, counting, forks);
         peers = new Peers(self, shard, settings, rules, store);
-        donors = new SnapshotDonors(self, settings.relayGraceMillis(), peers);
+        donors = new SnapshotDonors(self, settings.relayGraceMillis(), rules, peers);
         trimming = new Trimming(self, settings.retention(), rules, store, peers, rollbacks);
         source = new SnapshotSource(settings.snapshots(), store);
         sink = new SnapshotSink(self, settings.snapshots(), clock, rules, counting, forks, store);
@@ -319,36 +317,10 @@ public final class Replica implements Stepper {
         peers.snapshotMerged(step, head.applied());
     }
 
-    /** Requests the first snapshot from a peer, or starts without one if all members are empty. */
     private void requestFirstSnapshot(StepState step) {
         if (joining && !sink.isPending()) {
-            if (donors.exist(step)) {
-                donors.forJoining(step).ifPresent(donor -> sink.request(step, donor));
-            } else {
-                joining = !bootstrap || !mayBootstrap();
-            }
+            donors.forJoining(step).ifPresent(donor -> sink.request(step, donor));
         }
-    }
-
-    /**
-     * Whether this bootstrap node may start without a snapshot. All members must be empty and have met all their
-     * configured peers, because a peer that nobody has met may have data, or may purge without them (ADR 0047).
-     *
-     * <p>The founder must be among them. Otherwise the cluster has had data, and must not start empty under its old id.
-     */
-    private boolean mayBootstrap() {
-        List<ReplicaId> others =
-                members.active().stream().filter(member -> !member.equals(self)).toList();
-        List<PeerView> views = others.stream()
-                .flatMap(member -> peers.reported(member).stream())
-                .toList();
-        boolean allAreEmpty = views.size() == others.size() && views.stream().allMatch(PeerView::awaitsFirstSnapshot);
-        boolean allHaveMetAll = allPeersContacted && views.stream().allMatch(PeerView::allPeersContacted);
-        boolean founderIsGone =
-                members.founderOf(members.cluster()).filter(members::isActive).isEmpty();
-        return !members.cluster().isNone()
-                && rules.isNewCluster(allAreEmpty, allHaveMetAll)
-                && !rules.hasHadData(founderIsGone);
     }
 
     private Optional<Commit> buildCommit(StepState step) {
@@ -361,7 +333,7 @@ public final class Replica implements Stepper {
         includedUntil = moves ? clock.now(wallMicros) : clock.latest();
         HybridTimestamp highWater =
                 HybridTimestamp.max(HybridTimestamp.max(state.clock(), includedUntil), sink.lastId());
-        state = step.nextState(highWater, peers.watermarks.toStore(members, includedUntil))
+        state = step.nextState(highWater, peers.watermarks.toStore(includedUntil))
                 .withForks(forks.tips(), forks.unproven())
                 .withPass(pass.state());
         return Optional.of(new Commit(
@@ -498,11 +470,6 @@ public final class Replica implements Stepper {
         public void deriveRows(Input.DeriveRows rows) {
             step.load(rows.rows().stream().map(ElementRow::key).toList());
             step.rebuildRows(rows.rows());
-        }
-
-        @Override
-        public void inheritHorizon(Input.InheritHorizon inherited) {
-            step.markPurged(VersionVector.EMPTY, inherited.horizon());
         }
 
         @Override
@@ -649,12 +616,6 @@ public final class Replica implements Stepper {
         /** The shard is known to be empty, and accepts writes immediately. */
         INITIALIZED,
         /** The node is new. The shard fetches a snapshot from a peer before it does anything else. */
-        JOINING,
-        /**
-         * The node is configured to bootstrap its cluster. Because it may have lost its disk and been restarted with
-         * the same command, it joins any peer that has data, and starts without a snapshot only if its peers are empty
-         * too.
-         */
-        BOOTSTRAP
+        JOINING
     }
 }

@@ -73,9 +73,9 @@ class Rules {
         return !future;
     }
 
-    /** Whether a commit stores an origin's watermark. */
-    boolean storesWatermark(boolean retired) {
-        return !retired;
+    /** Whether a commit stores the watermarks. Those of retired origins still reveal a copy of their stores. */
+    boolean storesWatermarks() {
+        return true;
     }
 
     // Remote registers, deltas and counter entries
@@ -293,9 +293,9 @@ class Rules {
 
     // Snapshots
 
-    /** Whether a bootstrap node may start without a snapshot, given what the members that it knows have reported. */
-    boolean isNewCluster(boolean allAreEmpty, boolean allHaveMetAll) {
-        return allAreEmpty && allHaveMetAll;
+    /** Whether a peer may provide a snapshot. One that lacks a purged tombstone would bring back what that removed. */
+    boolean mayDonate(VersionVector appliedByPeer, VersionVector purged) {
+        return appliedByPeer.covers(purged);
     }
 
     /** Returns the id of a request for a snapshot, given an upper bound of all earlier ids. */
@@ -324,11 +324,6 @@ class Rules {
     }
 
     // Cells
-
-    /** Whether a cluster of empty members must not bootstrap. Gateways and consumers would trust its old id. */
-    boolean hasHadData(boolean founderIsGone) {
-        return founderIsGone;
-    }
 
     /** Whether a local write is applied. After a cutover, nobody would take it to the cell that owns its user. */
     boolean acceptsWrite(boolean inRange) {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 final class SnapshotDonors {
     private final ReplicaId self;
     private final long graceMillis;
+    private final Rules rules;
     private final Peers peers;
 
     /** The peers that were chosen since the last merge. */
@@ -24,15 +25,11 @@ final class SnapshotDonors {
     /** The tick since which a joining replica could have requested a snapshot from another region. */
     private OptionalLong waitingSince = OptionalLong.empty();
 
-    SnapshotDonors(ReplicaId self, long graceMillis, Peers peers) {
+    SnapshotDonors(ReplicaId self, long graceMillis, Rules rules, Peers peers) {
         this.self = self;
         this.graceMillis = graceMillis;
+        this.rules = rules;
         this.peers = peers;
-    }
-
-    /** Whether any peer can serve a snapshot now. */
-    boolean exist(StepState step) {
-        return candidates(step).findAny().isPresent();
     }
 
     /**
@@ -78,7 +75,10 @@ final class SnapshotDonors {
     }
 
     private Stream<PeerState> candidates(StepState step) {
-        return peers.connected().stream().filter(peer -> !peer.view().pending() && step.members.isActive(peer.peer));
+        return peers.connected().stream()
+                .filter(peer -> !peer.view().pending()
+                        && step.members.isActive(peer.peer)
+                        && rules.mayDonate(peer.view().applied(), step.state.purged()));
     }
 
     private boolean isPreferred(PeerState peer) {

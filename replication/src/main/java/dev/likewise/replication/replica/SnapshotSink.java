@@ -197,6 +197,11 @@ final class SnapshotSink {
             abandon(step);
             return Optional.empty();
         }
+        // The source may have been reverted since it was chosen. Later snapshots are merged, and cannot undo a removal.
+        if (step.applied.equals(VersionVector.EMPTY) && !rules.mayDonate(head.applied(), step.state.purged())) {
+            abandon(step);
+            return Optional.empty();
+        }
         done = part.chunk();
         lastProgressAt = step.now.ticks();
         step.stage.add(new StageWrite.Put(id, part.chunk(), part.content()));

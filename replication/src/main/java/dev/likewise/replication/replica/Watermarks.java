@@ -1,7 +1,6 @@
 package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import java.util.HashMap;
 import java.util.Map;
@@ -85,13 +84,9 @@ final class Watermarks {
     }
 
     /** Returns the times to store. None is later than the local clock, so that a peer's wrong clock is not preserved. */
-    Map<ReplicaId, HybridTimestamp> toStore(MemberTable members, HybridTimestamp clock) {
-        Map<ReplicaId, HybridTimestamp> stored = new HashMap<>();
-        reached.forEach((origin, until) -> {
-            if (rules.storesWatermark(members.isRetired(origin))) {
-                stored.put(origin, HybridTimestamp.min(until, clock));
-            }
-        });
+    Map<ReplicaId, HybridTimestamp> toStore(HybridTimestamp clock) {
+        Map<ReplicaId, HybridTimestamp> stored = new HashMap<>(rules.storesWatermarks() ? reached : Map.of());
+        stored.replaceAll((origin, until) -> HybridTimestamp.min(until, clock));
         return stored;
     }
 }

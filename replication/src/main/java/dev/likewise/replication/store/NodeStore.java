@@ -3,7 +3,9 @@ package dev.likewise.replication.store;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Relation;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * One node's store: all shards and the member table.
@@ -49,6 +51,14 @@ public interface NodeStore extends AutoCloseable {
      * @param after the last row of the previous call for this list; empty to begin
      */
     List<ElementRow> elementRows(String element, Relation relation, Optional<ElementRow> after, int limit);
+
+    /** Sets the states of the shards of a store on which no replica has run, by number. Durable on return. */
+    default void initialize(List<ShardState> states) {
+        commit(IntStream.range(0, states.size())
+                .mapToObj(shard -> new Commit(shard, List.of(), Map.of(), List.of(), states.get(shard)))
+                .toList());
+        sync();
+    }
 
     /** Returns all replicas known to this node. */
     MemberTable members();

@@ -105,6 +105,21 @@ public record ShardState(
         return new ShardState(applied, purged, horizon, clock, derived, all, nowUnproven, held, pass, receivedUntil);
     }
 
+    /** A copy for a stand-in, which has no data but must know what its store had purged and heard. */
+    public ShardState withoutData() {
+        return new ShardState(
+                VersionVector.EMPTY,
+                purged,
+                horizon,
+                clock,
+                Set.of(),
+                ForkTips.NONE,
+                ForkTips.NONE,
+                held,
+                Pass.NONE,
+                receivedUntil);
+    }
+
     /** A copy with other progress of anti-entropy. */
     public ShardState withPass(Pass progress) {
         return new ShardState(applied, purged, horizon, clock, derived, forks, unproven, held, progress, receivedUntil);

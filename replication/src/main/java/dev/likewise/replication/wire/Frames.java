@@ -6,10 +6,12 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.CounterEntry;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.AckFrame;
@@ -19,6 +21,7 @@ import dev.likewise.replication.proto.DigestFrame;
 import dev.likewise.replication.proto.DigestRowsFrame;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.MemberEntry;
+import dev.likewise.replication.proto.MemberRun;
 import dev.likewise.replication.proto.Position;
 import dev.likewise.replication.proto.PullFrame;
 import dev.likewise.replication.proto.RejectionFrame;
@@ -381,6 +384,12 @@ public final class Frames {
                 .setRetired(member.retired())
                 .setCell(member.cell())
                 .setSynced(member.synced())
+                .addAllRuns(member.runs().runs().stream()
+                        .map(run -> MemberRun.newBuilder()
+                                .setId(run.id())
+                                .setStart(run.start().packed())
+                                .build())
+                        .toList())
                 .build();
     }
 
@@ -401,7 +410,10 @@ public final class Frames {
                             addresses(entry.getHttpList()),
                             entry.getRetired(),
                             entry.getCell(),
-                            entry.getSynced()));
+                            entry.getSynced(),
+                            new RunHistory(entry.getRunsList().stream()
+                                    .map(run -> new RunHistory.Run(run.getId(), new HybridTimestamp(run.getStart())))
+                                    .toList())));
         }
         return merged;
     }

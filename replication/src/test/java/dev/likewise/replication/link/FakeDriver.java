@@ -58,6 +58,11 @@ final class FakeDriver implements LinkDriver {
     }
 
     @Override
+    public boolean hasRoomForRebuild() {
+        return true;
+    }
+
+    @Override
     public void replaceWith(Successor successor) {
         successors.add(successor);
     }

@@ -8,6 +8,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.crdt.invariants.Corruptions;
 import dev.likewise.crdt.invariants.Property;
@@ -75,7 +76,7 @@ class GossipTest {
         assertThat(a.driver.written).hasSize(1);
     }
 
-    /** Otherwise the receiver could start a cluster on the word of a node that goes on to purge without it. */
+    /** Otherwise the receiver could purge on the word of a node that does not know it yet. */
     @Test
     void allPeersContactedIsReportedOnlyToAKnownMember() {
         connect();
@@ -90,14 +91,15 @@ class GossipTest {
     }
 
     @Test
-    void peerOnACopiedDiskIsRejected() {
+    void peerOnACopyOfThisStoreIsRejected() {
+        MemberTable copy = MemberTable.EMPTY.withRuns(a.id, RunHistory.NONE.then(99, HybridTimestamp.ZERO));
+        MemberTable before = a.gossip.members();
         connect();
-        receive(Frame.newBuilder()
-                .setHello(helloOf(a.id).setRun(99).setReport(report(1)))
-                .build());
+        receive(hello(a.id, report(1).addMembers(Frames.entry(a.id, copy.get(a.id)))));
 
-        assertThat(a.gossip.members().isRetired(a.id)).isTrue();
-        assertThat(a.driver.lastWritten().getRejection().getCode()).isEqualTo(RejectionFrame.Code.COPY);
+        assertThat(rejected()).isEqualTo(RejectionFrame.Code.COPY);
+        assertThat(a.gossip.members()).isEqualTo(before);
+        assertThat(a.gossip.membershipStatus().obstacle()).isEqualTo(MembershipStatus.Obstacle.NONE);
     }
 
     @Test
@@ -118,6 +120,14 @@ class GossipTest {
     }
 
     @Test
+    void strangerCannotTakeTheNameOfANode() {
+        connect();
+        receive(Frames.rejection(RejectionFrame.Code.NAME_TAKEN, "another node is running"));
+
+        assertThat(a.gossip.membershipStatus()).isEqualTo(MembershipStatus.GOOD);
+    }
+
+    @Test
     void rejectionAloneRetiresNobody() {
         connect();
         receive(Frame.newBuilder()
@@ -131,10 +141,7 @@ class GossipTest {
     @Test
     void sameRunIdIsDetectedAsSelf() {
         connect();
-        long run = a.driver.lastWritten().getHello().getRun();
-        receive(Frame.newBuilder()
-                .setHello(helloOf(a.id).setRun(run).setReport(report(1)))
-                .build());
+        receive(a.driver.lastWritten());
 
         assertThat(a.gossip.members().retired()).isEmpty();
         assertThat(a.driver.lastWritten().getRejection().getCode()).isEqualTo(RejectionFrame.Code.SELF);
@@ -161,7 +168,9 @@ class GossipTest {
     }
 
     private static ReportFrame.Builder report(long number) {
-        return ReportFrame.newBuilder().setNumber(number);
+        return ReportFrame.newBuilder()
+                .setNumber(number)
+                .setClusterId(TestNode.FOUNDED.cluster().value());
     }
 
     private static Frame framed(ReportFrame.Builder report) {

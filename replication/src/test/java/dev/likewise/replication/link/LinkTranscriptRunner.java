@@ -115,7 +115,7 @@ final class LinkTranscriptRunner {
                         TestNode.id(words.get(1)),
                         cluster,
                         shards,
-                        MemberTable.EMPTY,
+                        TestNode.FOUNDED,
                         peers,
                         option(words, "cell", ClusterMember.MAIN_CELL)));
     }

@@ -1,5 +1,6 @@
 package dev.likewise.replication.link;
 
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
@@ -22,6 +23,12 @@ import java.util.random.RandomGenerator;
 final class TestNode {
     static final long START_MICROS = 1_800_000_000_000_000L;
     static final int SHARDS = 2;
+
+    /** The table of a node that belongs to a cluster, but knows no other member yet. */
+    static final MemberTable FOUNDED = MemberTable.EMPTY.with(new ClusterId(7));
+
+    /** The id of each node's process. */
+    static final long RUN = 1;
 
     final ReplicaId id;
     final FakeDriver driver = new FakeDriver();
@@ -53,7 +60,7 @@ final class TestNode {
                 settings,
                 id,
                 addresses,
-                members,
+                members.withRuns(id, members.get(id).runs().then(RUN, HybridTimestamp.ZERO)),
                 () -> List.copyOf(views),
                 new HalfRandom(),
                 driver,
@@ -61,7 +68,7 @@ final class TestNode {
     }
 
     static TestNode of(String region, String... peers) {
-        return new TestNode(id(region), "likes", SHARDS, MemberTable.EMPTY, List.of(peers));
+        return new TestNode(id(region), "likes", SHARDS, FOUNDED, List.of(peers));
     }
 
     static ReplicaId id(String region) {

@@ -68,11 +68,6 @@ final class TestReplica {
         return new TestReplica(id, settings, new Rules(), StartMode.JOINING);
     }
 
-    /** Creates a bootstrap replica. */
-    static TestReplica bootstrapNode(ReplicaId id, ReplicaSettings settings) {
-        return new TestReplica(id, settings, new Rules(), StartMode.BOOTSTRAP);
-    }
-
     /** A replica whose id's region is this name. */
     static TestReplica of(String name) {
         return new TestReplica(id(name), ReplicaSettings.STANDARD, new Rules());

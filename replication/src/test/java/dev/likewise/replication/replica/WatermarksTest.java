@@ -135,12 +135,10 @@ class WatermarksTest {
     }
 
     @Test
-    void storesNeitherTheFutureNorRetiredOrigins() {
+    void storesNoTimeInTheFuture() {
         report(3, 50, 3);
 
-        assertThat(watermarks.toStore(MemberTable.EMPTY, time(60))).containsEntry(ORIGIN, time(50));
-        assertThat(watermarks.toStore(MemberTable.EMPTY, time(40))).containsEntry(ORIGIN, time(40));
-        assertThat(watermarks.toStore(MemberTable.EMPTY.withRetired(ORIGIN), time(60)))
-                .isEmpty();
+        assertThat(watermarks.toStore(time(60))).containsEntry(ORIGIN, time(50));
+        assertThat(watermarks.toStore(time(40))).containsEntry(ORIGIN, time(40));
     }
 }

@@ -55,7 +55,7 @@ public enum BrokenRule {
     /** A restart forgets how fresh the data is. */
     WATERMARKS_NOT_STORED(new Rules() {
         @Override
-        boolean storesWatermark(boolean retired) {
+        boolean storesWatermarks() {
             return false;
         }
     }),
@@ -238,11 +238,11 @@ public enum BrokenRule {
             return true;
         }
     }),
-    /** A bootstrap node starts a cluster without waiting for the peers that it has not met. */
-    BOOTSTRAP_BEFORE_ALL_MET(new Rules() {
+    /** A node that is being rebuilt takes its snapshot from any complete peer. */
+    OLDER_DONOR_ACCEPTED(new Rules() {
         @Override
-        boolean isNewCluster(boolean allAreEmpty, boolean allHaveMetAll) {
-            return allAreEmpty;
+        boolean mayDonate(VersionVector appliedByPeer, VersionVector purged) {
+            return true;
         }
     }),
     OWN_LOG_TRIMMED_UNREPLICATED(new Rules() {
@@ -486,12 +486,6 @@ public enum BrokenRule {
         @Override
         boolean acceptsWrite(boolean inRange) {
             return true;
-        }
-    }),
-    CELL_BOOTSTRAPS_AGAIN(new Rules() {
-        @Override
-        boolean hasHadData(boolean founderIsGone) {
-            return false;
         }
     }),
     MOVED_REGISTERS_MERGED(new Rules() {

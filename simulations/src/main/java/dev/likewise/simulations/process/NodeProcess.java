@@ -212,7 +212,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     public boolean isAlive() {
-        return child.isAlive();
+        return child != null && child.isAlive();
     }
 
     /** Throws {@link IllegalStateException} with the exit status and the end of the log if the node has exited. */

@@ -7,12 +7,14 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver.Successor;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
+import dev.likewise.replication.proto.RejectionFrame;
 import dev.likewise.replication.replica.LostWrites;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.wire.Frames;
 import java.util.List;
 import java.util.function.Consumer;
@@ -61,15 +63,46 @@ enum BootstrapMutation implements Mutation {
             return backup.active().stream().reduce(backup, MemberTable::withRetired, MemberTable::merge);
         }
     },
-    /** A restored node is admitted although the member that it replaces is running. */
-    RUNNING_NODE_REPLACED(Detector.scenario("replacement-of-a-running-node")) {
+    /** A node takes every process that has a member's id for that member. */
+    COPY_ACCEPTED(Detector.scenario("copy-of-a-stopped-node")) {
         @Override
-        public Frame sent(Frame frame, Gossip gossip) {
-            return withHello(frame, HelloFrame.Builder::clearReplaces);
+        public Frame received(Frame frame, SimProcess at) {
+            return withHello(
+                    frame,
+                    hello -> hello.getReportBuilder().getMembersBuilderList().forEach(member -> {
+                        if (member.getRunsCount() > 1) {
+                            member.getRunsBuilder(member.getRunsCount() - 1)
+                                    .setStart(HybridTimestamp.ofMicros(at.node.clock.wallMicros() + 1_000_000)
+                                            .packed());
+                        }
+                    }));
         }
     },
-    /** A node that has bootstrapped alone does not notice that its cluster is looking for it. */
-    LONE_NODE_STAYS_ALONE(Detector.scenario("peerless-node-restarts-empty")) {
+    /** A copy does not remember that it has found its original running. */
+    ORIGINAL_IGNORED(Detector.scenario("copy-that-no-peer-can-recognize")) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            return frame.getHello().getReplica().equals(at.node.id.toString()) ? Frame.getDefaultInstance() : frame;
+        }
+    },
+    /** A node that is rejected for its name keeps trying, and so takes over when the other one restarts. */
+    NAME_TAKEN_IGNORED(Detector.scenario("replacement-of-a-running-node")) {
+        @Override
+        public Frame received(Frame frame, SimProcess at) {
+            return frame.getRejection().getCode() == RejectionFrame.Code.NAME_TAKEN
+                    ? Frames.rejection(RejectionFrame.Code.DUPLICATE, "")
+                    : frame;
+        }
+    },
+    /** An empty node joins any cluster that dials it. */
+    JOINS_WHOEVER_DIALS(Detector.scenario("stranger-dials-an-empty-node")) {
+        @Override
+        public boolean hasDialed(boolean correct, SimProcess at) {
+            return correct || at.members().cluster().isNone();
+        }
+    },
+    /** A machine that is reverted in place does not notice that it has the member's address. */
+    REVERTED_MACHINE_REJECTED(Detector.scenario("all-machines-reverted")) {
         @Override
         public Frame sent(Frame frame, Gossip gossip) {
             return withHello(frame, HelloFrame.Builder::clearDialedAddress);
@@ -110,7 +143,7 @@ enum BootstrapMutation implements Mutation {
     LAST_COPY_GIVEN_UP(Detector.scenario("all-nodes-distrust-their-disks")) {
         @Override
         public Successor successor(Successor correct) {
-            return new Successor(correct.reason(), correct.members(), Successor.Mode.JOIN);
+            return new Successor(correct.reason(), correct.members(), Successor.Mode.REBUILD);
         }
     },
     /** A donor offers a snapshot without verifying its files. */
@@ -141,36 +174,43 @@ enum BootstrapMutation implements Mutation {
             return withHello(frame, HelloFrame.Builder::clearDamaged);
         }
     },
-    /** A cluster that is founded on a damaged store forgets what that store has purged. */
-    HORIZON_NOT_INHERITED(Detector.scenario("older-copy-joins-after-a-loss")) {
+    /** A node that cannot open its store forgets what it has purged, and what it has heard. */
+    STAND_IN_FORGETS_PURGES(Detector.scenario("stand-in-meets-a-reverted-peer")) {
         @Override
-        public HybridTimestamp inheritedHorizon(HybridTimestamp correct) {
-            return HybridTimestamp.ZERO;
+        public ShardState standIn(ShardState damaged) {
+            return ShardState.EMPTY;
+        }
+    },
+    /** The new store of a rebuild forgets what the old one has purged. */
+    REBUILD_FORGETS_PURGES(Detector.scenario("sibling-joins-an-older-copy")) {
+        @Override
+        public Successor successor(Successor correct) {
+            return correct.mode() == Successor.Mode.REBUILD
+                    ? new Successor(correct.reason(), correct.members(), Successor.Mode.JOIN)
+                    : correct;
+        }
+    },
+    /** A rebuild begins on a disk that is too full for it. */
+    ROOM_UNCHECKED(Detector.scenario("rebuild-waits-for-room")) {
+        @Override
+        public boolean hasRoom(boolean correct) {
+            return true;
         }
     },
     /** Health ignores the nodes that are not members. */
     DIVERGENCE_UNREPORTED(Detector.scenario("regions-retire-each-other")) {
         @Override
-        public Standing standing(Standing correct) {
-            return new Standing(correct.obstacle(), correct.awaited(), List.of(), correct.donors(), correct.damaged());
+        public MembershipStatus membershipStatus(MembershipStatus correct) {
+            return new MembershipStatus(
+                    correct.obstacle(), correct.awaited(), List.of(), correct.donors(), correct.damaged());
         }
     },
     /** Health takes every initial sync for progress. */
     DEADLOCK_UNREPORTED(Detector.scenario("every-node-is-joining")) {
         @Override
-        public Standing standing(Standing correct) {
-            return new Standing(Standing.Obstacle.NONE, List.of(), correct.conflicts(), List.of(), List.of());
-        }
-    },
-    /** A node tells a stranger that it has met all its peers, so the stranger may start a cluster without being known. */
-    HELLO_CLAIMS_ALL_MET(Detector.scenario("handshake-interrupted-during-bootstrap")) {
-        @Override
-        public Frame sent(Frame frame, Gossip gossip) {
-            return withHello(
-                    frame,
-                    hello -> hello.getReportBuilder()
-                            .setAllPeersContacted(
-                                    gossip.stability().unmetPeers().isEmpty()));
+        public MembershipStatus membershipStatus(MembershipStatus correct) {
+            return new MembershipStatus(
+                    MembershipStatus.Obstacle.NONE, List.of(), correct.conflicts(), List.of(), List.of());
         }
     },
     /** The taps in a quarantined store are not recovered. */

@@ -313,14 +313,6 @@ final class CellInvariants implements World.Checker {
 
     @Override
     public void stepped(SimNode node, int shard, Now now, List<Input> inputs, StepOutcome outcome) {
-        boolean isEmpty =
-                !outcome.view().pending() && outcome.view().applied().asMap().isEmpty();
-        if (isEmpty
-                && world.cells.isBootstrapping(node)
-                && !outcome.view().cell().state().isNone()) {
-            // It has started a cluster while a member's Hello was arriving, and counts too little until it catches up.
-            quietCount = OptionalLong.empty();
-        }
         outcome.faults().stream()
                 .filter(fault -> !disturbed && fault.kind() != ReplicaFault.Kind.CLOCK_AHEAD)
                 .findFirst()

@@ -43,16 +43,6 @@ enum CellMutation implements Mutation {
                     : correct;
         }
     },
-    /** A cell rejects a member that has settled in another cell, but does not notice that it can never return. */
-    SETTLED_MEMBER_NOT_RETIRED(Detector.scenario("new-node-with-peers-in-both-halves")) {
-        @Override
-        public CellState cellOfPeer(CellState correct, MemberTable own) {
-            UserRange initial = correct.initial();
-            return own.cell().isElsewhere(correct.name())
-                    ? new CellState(correct.map(), correct.name(), initial, initial, initial)
-                    : correct;
-        }
-    },
     /** A gateway merges maps by version alone, so a later abort overrides a commit. */
     ABORT_OVERRIDES_COMMIT(Detector.scenario("cell-rolled-back-to-during-its-split")) {
         @Override

@@ -44,7 +44,6 @@ final class CellOperator {
     private final SortedMap<String, List<SimNode>> intended = new TreeMap<>();
 
     private final List<DiskImage> backups = new ArrayList<>();
-    private final Set<ReplicaId> bootstrappedAgain = new HashSet<>();
 
     /** The clusters that the operator has founded or recovered on purpose, outside a rehearsal. */
     private final Set<ClusterId> founded = new HashSet<>();
@@ -133,10 +132,11 @@ final class CellOperator {
 
     // ---- installing and splitting ----
 
-    /** Bootstraps cells with one node in each region, and starts the gateways. */
+    /** Founds cells with one node in each region, and starts the gateways. */
     void install(List<String> names) {
         for (String cell : names) {
-            allocate(cell).forEach(node -> startEmpty(node, cell, machinesOf(cell), StartMode.BOOTSTRAP));
+            allocate(cell);
+            found(cell);
             configureGateways(cell);
         }
         gateways.forEach(SimGateway::tick);
@@ -259,16 +259,20 @@ final class CellOperator {
         if (mode != StartMode.JOINING) {
             founded.add(ClusterId.foundedBy(node.id));
         }
-        if (mode == StartMode.BOOTSTRAP && !firstMap.equals(CellMap.EMPTY)) {
-            bootstrappedAgain.add(node.id);
-        }
         world.trace.log(node.index, () -> "OPERATOR: empty disk, " + EventTrace.words(mode) + ", as " + node.id);
         restart(node, cell, peers);
     }
 
-    /** Whether a node was started with {@code --bootstrap} and an empty disk after the installation. */
-    boolean isBootstrapping(SimNode node) {
-        return bootstrappedAgain.contains(node.id);
+    /** Starts all machines of a cell with empty disks, the first one with {@code --init}. */
+    void found(String cell) {
+        List<SimNode> machines = machinesOf(cell);
+        machines.forEach(this::lose);
+        for (SimNode node : machines) {
+            node.provision(node == machines.get(0) ? StartMode.INITIALIZED : StartMode.JOINING);
+            node.addPeers();
+            restart(node, cell, machines);
+        }
+        founded.add(ClusterId.foundedBy(machines.get(0).id));
     }
 
     /** Restarts a node with other settings. It stays down if it rejects them. */
@@ -314,9 +318,9 @@ final class CellOperator {
         world.trace.log(
                 node.index, () -> "OPERATOR: restores " + backup.id() + (onlyMember ? " as the only member" : ""));
         if (onlyMember) {
-            node.restoreAsOnlyMember(backup);
+            node.restore(backup);
         } else {
-            node.restore(
+            node.restoreToJoin(
                     backup,
                     machinesOf(cell).stream()
                             .filter(other ->

@@ -2,7 +2,6 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.replication.replica.Replica.StartMode;
-import dev.likewise.simulations.sim.SimNode.DiskImage;
 import java.util.List;
 import java.util.Set;
 
@@ -46,27 +45,18 @@ final class CellPeerScenarios extends CellSteps {
         cluster.converge();
     }
 
-    @Script("A new cell's first node has peers in both halves of an earlier split, and its name stays usable.")
+    @Script("A new cell's first node has peers in both halves of an earlier split, and only one half admits it.")
     void newNodeWithPeersInBothHalves() {
         install("a");
         split("a", "b");
         SimNode stray = cells.spare(0).orElseThrow();
-        stall(first("a"), stray);
-        stall(cells.machinesOf("a").get(1), stray);
-        cells.startEmpty(stray, "c", List.of(first("a")), StartMode.JOINING);
-        DiskImage empty = stray.backUp();
-        await("cell a admits the node", () -> first("a").store().members().isActive(stray.id));
-
-        // The node forgets cell a, as if the Hello of cell b had arrived first.
-        stray.crash();
-        stray.replaceStore(empty.store());
-        cluster.partition(first("a").index, stray.index);
-        cluster.partition(cells.machinesOf("a").get(1).index, stray.index);
-        cells.restart(stray, "c", List.of(first("a"), first("b")));
-        await("the node joins cell b", () -> stray.process().cell.isReady());
-        cluster.healLinks();
-
-        await("cell a retires the node", () -> first("a").store().members().isRetired(stray.id));
+        cells.startEmpty(stray, "c", List.of(first("a"), first("b")), StartMode.JOINING);
+        await("the node joins one cell", () -> stray.process().cell.isReady());
+        cluster.run(3_000);
+        cluster.require(
+                "the other cell does not know it",
+                first("a").store().members().isActive(stray.id)
+                        != first("b").store().members().isActive(stray.id));
         cells.lose(stray);
         cells.retireLost();
         split("a", "c");

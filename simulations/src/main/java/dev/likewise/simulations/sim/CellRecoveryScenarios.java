@@ -3,9 +3,8 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.replication.link.Standing.Conflict;
+import dev.likewise.replication.link.MembershipStatus.Conflict;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.SimNode.DiskImage;
 import java.util.List;
@@ -30,11 +29,11 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.converge();
     }
 
-    @Script("A cell loses all disks and bootstraps again. Gateways reject it until it is restored.")
+    @Script("A cell loses all disks and is founded again. Gateways reject it until it is restored.")
     void cellRestartsEmpty() {
         install("a", "b");
 
-        cells.machinesOf("b").forEach(node -> cells.startEmpty(node, "b", cells.machinesOf("b"), StartMode.BOOTSTRAP));
+        cells.found("b");
         await("the empty cell is ready", () -> first("b").process().cell.isReady());
         cluster.run(2_000);
 
@@ -47,26 +46,6 @@ final class CellRecoveryScenarios extends CellSteps {
                         .get(0));
         recover("b");
         awaitQuietCount();
-        cluster.converge();
-    }
-
-    @Script("One node of a cell restarts empty while the other one is re-bootstrapping, so neither has data.")
-    void lastDataOfACellIsQuarantined() {
-        install("a");
-        List<SimNode> nodes = cells.machinesOf("a");
-        ReplicaId lost = first("a").id;
-        stall(nodes.get(1), first("a"));
-        cells.startEmpty(first("a"), "a", nodes, StartMode.BOOTSTRAP);
-        cells.retire(nodes.get(1), lost);
-        cluster.run(1_000);
-
-        cells.restore(nodes.get(1), cells.backUp(nodes.get(1)), "a", false);
-        cluster.healLinks();
-        cluster.run(5_000);
-
-        cluster.require(
-                "the cell does not start empty",
-                nodes.stream().noneMatch(node -> node.process().cell.isReady()));
         cluster.converge();
     }
 
@@ -213,7 +192,7 @@ final class CellRecoveryScenarios extends CellSteps {
         survivor.boot();
         cluster.run(3_000);
         for (SimNode node : List.of(recovered, survivor)) {
-            node.process().standing().conflicts().stream()
+            node.process().membershipStatus().conflicts().stream()
                     .filter(Conflict::shouldJoin)
                     .forEach(conflict -> node.process().join(conflict.cluster(), false));
         }
@@ -328,7 +307,7 @@ final class CellRecoveryScenarios extends CellSteps {
         writeAt(second, later);
         DiskImage backup = cells.backUp(second);
         cells.lose(second);
-        cells.startEmpty(first("b"), "b", List.of(), StartMode.BOOTSTRAP);
+        cells.startEmpty(first("b"), "b", List.of(), StartMode.INITIALIZED);
         cluster.run(2_000);
         cells.importLikes(first("b"), archive);
         await("the import ends", () -> first("b").process().cell.count(later.subject()) == SLOW_DROP_LIKES);
@@ -347,11 +326,11 @@ final class CellRecoveryScenarios extends CellSteps {
         cluster.converge();
     }
 
-    @Script("Both nodes of a lost cell bootstrap again, and the operator recovers one of them.")
+    @Script("A lost cell is founded again with two nodes, and the operator recovers one of them.")
     void recoveryWithASecondMember() {
         install("a", "b");
         List<SimNode> nodes = cells.machinesOf("b");
-        nodes.forEach(node -> cells.startEmpty(node, "b", nodes, StartMode.BOOTSTRAP));
+        cells.found("b");
         cluster.run(3_000);
 
         recover("b");

@@ -156,6 +156,9 @@ final class CellSimulation extends Simulation {
         long bound = 10 * world.plan.healMillis(0);
         await(() -> cells.gateways.stream().allMatch(SimGateway::isHealthy), bound);
         cells.installed();
+        // Until the gateways know this, regions are still being added to the cells.
+        await(() -> names.stream().allMatch(this::knowsAllAreSynced), bound);
+        runFor(SimGateway.TICK_MAX_MILLIS);
         List<RegisterKey> likes = IntStream.range(0, QUIET_LIKES)
                 .mapToObj(user -> RegisterKey.like(CellInvariants.QUIET.id(), "u" + user))
                 .toList();
@@ -169,6 +172,14 @@ final class CellSimulation extends Simulation {
         await(this::hasConverged, 10 * bound);
         cells.invariants.fixQuietCount();
         names.forEach(cell -> cells.backUp(cells.machinesOf(cell).get(0)));
+    }
+
+    private boolean knowsAllAreSynced(String cell) {
+        List<SimNode> nodes = cells.machinesOf(cell);
+        return nodes.stream()
+                .allMatch(node -> nodes.stream()
+                        .allMatch(
+                                other -> node.process().members().get(other.id).synced()));
     }
 
     @Override

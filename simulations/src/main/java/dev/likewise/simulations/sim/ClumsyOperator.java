@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.replication.link.MembershipStatus.Conflict;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.SimNode.DiskImage;
@@ -136,10 +137,7 @@ final class ClumsyOperator {
                 later(() -> cells.restart(node, cell, own));
             }
             case EMPTY_RESTART -> cells.startEmpty(node, cell, own, random.pick(List.of(StartMode.values())));
-            case LOSE_CELL -> {
-                own.forEach(cells::lose);
-                own.forEach(lost -> cells.startEmpty(lost, cell, own, StartMode.BOOTSTRAP));
-            }
+            case LOSE_CELL -> cells.found(cell);
             case OLD_BACKUP ->
                 any(cells.backups(backup -> true)).ifPresent(backup -> cells.restore(node, backup, cell, false));
             case RESTORED_COPY ->
@@ -251,6 +249,12 @@ final class ClumsyOperator {
 
     /** Replaces the nodes that have not found their way back by themselves, and recovers a cell that has no node left. */
     void replaceStragglers() {
+        for (SimNode node : cells.running()) {
+            node.process().membershipStatus().conflicts().stream()
+                    .filter(conflict -> conflict.kind() == Conflict.Kind.OWN_IS_COPY && conflict.shouldJoin())
+                    .findFirst()
+                    .ifPresent(conflict -> node.process().join(conflict.cluster(), conflict.undoesRemovals()));
+        }
         for (String cell : cells.cells()) {
             List<SimNode> peers = peersOf(cell);
             if (peers.stream().anyMatch(this::isInPlace)) {

@@ -130,17 +130,18 @@ final class Cluster {
         return world.node(node).backUp();
     }
 
-    /** Replaces the disk of a node with a backup, and starts the node, which re-bootstraps. */
+    /** Replaces the disk of a node with a backup, and lets the node join its cluster again. */
     void restore(int node, SimNode.DiskImage backup) {
         SimNode restored = world.node(node);
         restored.crash(restored.store().unsynced(), true);
-        world.disasters.invariants.destroy(() -> restored.restore(backup, restored.cluster()));
+        world.disasters.invariants.destroy(() -> restored.restoreToJoin(backup, restored.cluster()));
         restored.boot();
     }
 
-    /** Boots another machine with a copy of a node's disk. */
-    void copy(MemoryNodeStore disk, int node, int machine) {
+    /** Resumes a snapshot of a running node, with its memory, on another machine. No handshake can tell the two apart. */
+    void cloneMachine(MemoryNodeStore disk, int node, int machine) {
         world.node(machine).provisionWith(disk.copy(), world.node(node).id);
+        world.node(machine).resumesRun = true;
         world.node(machine).boot();
     }
 

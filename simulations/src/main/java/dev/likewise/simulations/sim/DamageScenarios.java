@@ -24,14 +24,6 @@ final class DamageScenarios extends Scenarios {
         cluster.run(200);
     }
 
-    private void requireRejection(String what, int node, boolean force) {
-        ReplicaId before = cluster.world.node(node).id;
-        cluster.world.node(node).process().acceptLoss(force);
-        cluster.run(LIMIT_MILLIS);
-        cluster.require(
-                "no loss is accepted " + what, cluster.world.node(node).id.equals(before));
-    }
-
     @Script("two of three stores are damaged while the third is unreachable")
     void oneIntactMember() {
         startWithDisasters(purged(3));
@@ -40,12 +32,8 @@ final class DamageScenarios extends Scenarios {
         damage(0, Kind.FOUND);
         damage(1, Kind.UNOPENABLE);
         cluster.heal(0, 1);
-        requireRejection("without damage", 2, true);
-        requireRejection("while a member is unreachable", 0, false);
-        cluster.healLinks();
-        SimProcess damaged = cluster.world.node(0).process();
-        await("a donor is in sight", () -> !damaged.standing().donors().isEmpty());
-        damaged.acceptLoss(true);
+        cluster.run(LIMIT_MILLIS);
+        cluster.require("both keep their stores", cluster.counter(Counter.REBOOTSTRAPS) == 0);
         convergeUnattended(3);
     }
 
@@ -61,11 +49,15 @@ final class DamageScenarios extends Scenarios {
         cluster.healLinks();
         cluster.run(LIMIT_MILLIS);
         cluster.require("only the first damage is repaired", cluster.counter(Counter.REBOOTSTRAPS) == 1);
-        cluster.world.node(1).process().acceptLoss(false);
+        cluster.world.node(1).restoreInPlace();
         await(
                 "the new cluster is met",
-                () -> !cluster.world.node(0).process().standing().conflicts().isEmpty());
-        requireRejection("twice", 0, false);
+                () -> !cluster.world
+                        .node(0)
+                        .process()
+                        .membershipStatus()
+                        .conflicts()
+                        .isEmpty());
         convergeTo(3);
     }
 
@@ -118,8 +110,85 @@ final class DamageScenarios extends Scenarios {
         cluster.require("the older copy continues", !cluster.world.node(1).id.equals(older) && cluster.count(1) == 2);
         cluster.require(
                 "the damaged node keeps its store", cluster.world.node(0).id.equals(current));
-        requireRejection("beside an older copy", 0, false);
+        cluster.run(LIMIT_MILLIS);
         convergeTo(1);
+    }
+
+    @Script("a node that cannot open its store meets a peer that was reverted to before a purge")
+    void standInMeetsARevertedPeer() {
+        revertBesideDamage(Kind.UNOPENABLE, 0);
+    }
+
+    @Script("a damaged node meets a reverted peer, whose new writes have reused the sequence numbers of its unlikes")
+    void revertedPeerHasReusedItsLog() {
+        revertBesideDamage(Kind.FOUND, 5);
+    }
+
+    private void revertBesideDamage(Kind kind, int laterLikes) {
+        startWithDisasters(trimmedAndPurged(2, 100));
+        likeEverywhere("stays", "x");
+        cluster.run(2_000);
+        SimNode.DiskImage snapshot = cluster.backUp(0);
+        unlikeAndPurge(0, "x");
+        await("the unlike is purged everywhere", () -> cluster.isPurgedEverywhere("x"));
+        cluster.run(2_000);
+        cluster.isolate(0);
+        cluster.rollBack(0, snapshot.store());
+        for (int user = 0; user < laterLikes; user++) {
+            cluster.like(0, "u" + user);
+            cluster.run(200);
+        }
+        damage(1, kind);
+        cluster.healLinks();
+        cluster.run(LIMIT_MILLIS);
+        cluster.require("both keep their stores", cluster.counter(Counter.REBOOTSTRAPS) == 0);
+        cluster.require(
+                "both report a conflict",
+                cluster.world.nodes.stream()
+                        .noneMatch(node ->
+                                node.process().membershipStatus().conflicts().isEmpty()));
+        convergeTo(1 + laterLikes);
+    }
+
+    @Script("the donor of a rebuild is lost, and a sibling then completes its initial sync from an older store")
+    void siblingJoinsAnOlderCopy() {
+        startWithDisasters(purged(4));
+        // Until the sibling has this like, it cannot know that the node has been reverted.
+        cluster.like(3, "stays");
+        cluster.like(0, "x");
+        cluster.run(2_000);
+        SimNode.DiskImage snapshot = cluster.backUp(3);
+        unlikeAndPurge(1, "x");
+        await("the unlike is purged everywhere", () -> cluster.isPurgedEverywhere("x"));
+        cluster.run(2_000);
+        cluster.isolate(3);
+        cluster.rollBack(3, snapshot.store());
+        List.of(0, 2).forEach(node -> cluster.world.network.partitions.stall(1, node, 0));
+        cluster.restartEmpty(2, StartMode.JOINING);
+        damage(0, Kind.FOUND);
+        await("the store is given up", cluster.world.node(0)::isJoining);
+        cluster.run(LIMIT_MILLIS);
+        cluster.isolate(1);
+        cluster.heal(2, 3);
+        cluster.run(LIMIT_MILLIS);
+        cluster.require("the sibling has the older store", cluster.count(2) == 2);
+        cluster.require("the node does not take it", cluster.world.node(0).isJoining());
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    @Script("a damaged node has no room for a second store, until an operator frees some")
+    void rebuildWaitsForRoom() {
+        startWithDisasters(purged(2));
+        likeEverywhere("x");
+        cluster.world.node(0).lacksRoom = true;
+        damage(0, Kind.FOUND);
+        cluster.run(LIMIT_MILLIS);
+        cluster.require(
+                "it has a donor",
+                !cluster.world.node(0).process().membershipStatus().donors().isEmpty());
+        cluster.world.node(0).lacksRoom = false;
+        convergeUnattended(1);
     }
 
     @Script("a damaged node meets a new one, which has joined a node that was retired before a purge")
@@ -169,13 +238,13 @@ final class DamageScenarios extends Scenarios {
         convergeTo(1);
     }
 
-    @Script("the cluster that a forced loss has founded purges an unlike, and then meets the old one")
+    @Script("the cluster that is restored from a damaged store purges an unlike, and then meets the old one")
     void intactMemberReturnsAfterALoss() {
         startWithDisasters(purged(2));
         intactReturns(0);
     }
 
-    @Script("the old cluster purges an unlike, and then meets the one that a forced loss has founded")
+    @Script("the old cluster purges an unlike, and then meets the one that is restored from a damaged store")
     void intactMemberPurgesAfterALoss() {
         startWithDisasters(purged(2));
         intactReturns(1);
@@ -187,7 +256,9 @@ final class DamageScenarios extends Scenarios {
         damage(0, Kind.FOUND);
         cluster.retire(1, cluster.world.node(0).id);
         cluster.run(LIMIT_MILLIS);
-        cluster.world.node(0).process().acceptLoss(true);
+        // It would not purge before it has met its peers.
+        cluster.world.node(0).peers = List.of();
+        cluster.world.node(0).restoreInPlace();
         cluster.run(LIMIT_MILLIS);
         unlikeAndPurge(purging, "x");
         cluster.healLinks();
@@ -229,7 +300,7 @@ final class DamageScenarios extends Scenarios {
         await("the store is given up", cluster.world.node(0)::isJoining);
         damage(1, Kind.FOUND);
         cluster.converge();
-        cluster.require("one node accepts the loss, and one joins it", cluster.counter(Counter.INTERVENTIONS) == 2);
+        cluster.require("one node is restored, and one joins it", cluster.counter(Counter.INTERVENTIONS) == 2);
         cluster.requireCounts(3);
     }
 }

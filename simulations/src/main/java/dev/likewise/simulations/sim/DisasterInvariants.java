@@ -72,6 +72,12 @@ final class DisasterInvariants implements World.Checker {
      */
     final Map<Subject, OptionalLong> damaged = new TreeMap<>();
 
+    /** For each replica, the newest tombstone of each key that it has purged, or the one that it was rebuilt from. */
+    private final Map<ReplicaId, Map<RegisterKey, LwwRegister>> purgedBy = new HashMap<>();
+
+    /** The replicas that an operator has forced to join. */
+    private final Set<ReplicaId> forced = new HashSet<>();
+
     private long commits;
     private long lastLossMillis = -1;
 
@@ -134,6 +140,7 @@ final class DisasterInvariants implements World.Checker {
                             subject + " counts " + found);
                 }
             });
+            commit.registers().forEach(write -> requireStillRemoved(node, shard, write));
             touched.forEach(subject -> RowInvariants.audit(node, shard, subject));
             world.erasures.committed(node, outcome);
         });
@@ -146,7 +153,7 @@ final class DisasterInvariants implements World.Checker {
                 .forEach((subject, entries) -> CountInvariants.requireNotNegative(node, shard, subject, entries));
         for (StepOutcome.ReplicaFault fault : outcome.faults()) {
             world.trace.log(node.index, shard, () -> "reports " + EventTrace.fault(fault));
-            if (fault.kind().requiresQuarantine() && !isSuspect(node)) {
+            if (fault.kind().requiresQuarantine() && !node.isCopy && !isSuspect(node)) {
                 throw new InvariantViolation(
                         "a member with an intact disk never has to re-bootstrap", node, shard, EventTrace.fault(fault));
             }
@@ -158,7 +165,7 @@ final class DisasterInvariants implements World.Checker {
         if (!node.isStranger()) {
             table.retired().stream().filter(retired -> !retired.equals(node.id)).forEach(world.dismissed::add);
         }
-        if (table.isRetired(node.id) && node.damage.isIntact() && !isSuspect(node)) {
+        if (table.isRetired(node.id) && node.damage.isIntact() && !node.isCopy && !isSuspect(node)) {
             throw new InvariantViolation(
                     "a member with an intact disk never has to re-bootstrap",
                     node,
@@ -201,6 +208,28 @@ final class DisasterInvariants implements World.Checker {
             lostKeys.add(write.key());
         } else {
             purged.merge(write.key(), write.before(), DisasterInvariants::newer);
+            purgedBy.computeIfAbsent(node.id, first -> new HashMap<>())
+                    .merge(write.key(), write.before().register(), DisasterInvariants::newer);
+        }
+    }
+
+    /** Notes that a node has a new store. An operator may have let it undo removals, and a rolled-back disk has forgotten some. */
+    void rebuilds(SimNode node, ReplicaId old) {
+        boolean remembers = !world.duplicated.contains(old) && !forced.contains(old);
+        purgedBy.put(node.id, new HashMap<>(remembers ? purgedBy.getOrDefault(old, Map.of()) : Map.of()));
+    }
+
+    /** Checks a register of a first snapshot. Later ones may come from a recovery, which has its own invariant. */
+    private void requireStillRemoved(SimNode node, int shard, RegisterWrite write) {
+        LwwRegister tombstone = purgedBy.getOrDefault(node.id, Map.of()).get(write.key());
+        LwwRegister register = write.after().register();
+        if (node.isJoining() && tombstone != null && register.present() && ExpectedShard.beats(tombstone, register)) {
+            throw new InvariantViolation(
+                    "no rebuild undoes an unlike or an erasure",
+                    node,
+                    shard,
+                    EventTrace.key(write.key()) + " is " + EventTrace.register(register) + " again, after the purge of "
+                            + EventTrace.register(tombstone));
         }
     }
 
@@ -241,6 +270,7 @@ final class DisasterInvariants implements World.Checker {
 
     /** Notes that an operator has forced a node to join, although some member still has what the node has removed. */
     void giveUpPurges(SimNode node) {
+        forced.add(node.id);
         List<RegisterKey> keys = purged.keySet().stream()
                 .filter(key ->
                         node.store().shard(world.shardOf(key)).register(key).isNone())

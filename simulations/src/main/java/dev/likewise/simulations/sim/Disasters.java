@@ -1,11 +1,14 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,9 +42,9 @@ final class Disasters {
          * other peers receive what it writes afterward.
          */
         FORK,
-        /** Restores an older copy of the disk as a backup, so that the node re-bootstraps. */
+        /** Restores an older copy of the disk as a backup, and lets the node join its cluster again. */
         RESTORE,
-        /** Starts a copy of the disk on another machine. */
+        /** Starts a current copy of the disk on another machine, which its peers may not be able to tell from a move. */
         COPY,
         /** Partitions two nodes from the rest, destroys the disk of one, and retires the other while it is running. */
         LOSE_AND_RETIRE,
@@ -52,7 +55,11 @@ final class Disasters {
         /** Retires random replicas through random nodes, while the earlier retirements are still taking effect. */
         RETIRE_CARELESSLY,
         /** Damages the stores of random members. Latent damage does not delay the next disaster. */
-        DAMAGE
+        DAMAGE,
+        /** Starts volume snapshots of any subset of the members beside the cluster. */
+        REHEARSAL,
+        /** Leaves a disk too little room for a rebuild for a while, which does not delay the next disaster. */
+        FILL_DISK
     }
 
     private static final List<Kind> KINDS = List.of(Kind.values());
@@ -93,9 +100,6 @@ final class Disasters {
 
     /** Replicas whose disks are destroyed, and that are not retired at every node yet. */
     private final List<ReplicaId> lost = new ArrayList<>();
-
-    /** Replicas whose disks are destroyed, and that their successors retire unless they are destroyed first. */
-    private final List<ReplicaId> leftToSuccessors = new ArrayList<>();
 
     /** The number of destroyed machines that are about to restart with an empty disk. */
     private int returning;
@@ -178,7 +182,6 @@ final class Disasters {
         return node.process() != null
                 && node.process().storeHealthy()
                 && !node.process().isJoining()
-                && !node.retiresPreviousIncarnations
                 && node.quarantinedStores().isEmpty();
     }
 
@@ -202,6 +205,11 @@ final class Disasters {
                                 afterMillis(500, ISOLATED_MAX_MILLIS, strangers.restoredCopy(node, disk)::destroy));
             case RETIRE_CARELESSLY -> retireCarelessly(random.between(2, 4));
             case DAMAGE -> damage(node);
+            case REHEARSAL -> rehearse(node);
+            case FILL_DISK -> {
+                node.lacksRoom = true;
+                afterMillis(500, 2 * ISOLATED_MAX_MILLIS, () -> node.lacksRoom = false);
+            }
         }
     }
 
@@ -267,9 +275,7 @@ final class Disasters {
         boolean knownToAll = awaitingQuarantine.isEmpty() && isStable();
         // If the node has re-bootstrapped but not yet joined, no peer knows that its previous incarnation is gone.
         node.quarantinedStores().forEach(former -> lost.add(former.id()));
-        if (node.retiresPreviousIncarnations) {
-            lost.addAll(leftToSuccessors);
-        }
+        lost.addAll(node.store().members().otherIncarnations(node.id));
         Set<ReplicaId> retiredHere = node.store().members().retired();
         invariants.destroy(node::destroy);
         boolean comesBack = random.coin();
@@ -281,8 +287,6 @@ final class Disasters {
                     .filter(id -> world.nodes.stream().noneMatch(other -> other.id.equals(id)))
                     .forEach(lost::add);
             afterMillis(1, 2_000, this::retireLost);
-        } else {
-            leftToSuccessors.add(node.id);
         }
         if (comesBack) {
             returning++;
@@ -290,7 +294,7 @@ final class Disasters {
                 returning--;
                 // A copied disk may have taken the machine in the meantime.
                 if (node.isAbsent()) {
-                    node.provision(random.pick(List.of(StartMode.values())));
+                    node.provision(random.chance(25) ? StartMode.INITIALIZED : StartMode.JOINING);
                     node.boot();
                 }
             });
@@ -364,7 +368,8 @@ final class Disasters {
 
     /** Applies only to a disk of the current incarnation, because the cluster has already retired older ones. */
     private void rollBack(SimNode node, SimNode.DiskImage disk) {
-        if (!disk.id().equals(node.id)) {
+        // A member that forgets what it has heard could no longer recognize a copy.
+        if (!disk.id().equals(node.id) || world.copies.stream().anyMatch(copy -> !copy.isAbsent())) {
             return;
         }
         world.counters.increment(Counter.ROLLED_BACK);
@@ -415,13 +420,8 @@ final class Disasters {
 
     private void restore(SimNode node, SimNode.DiskImage disk) {
         world.counters.increment(Counter.RESTORED);
-        ReplicaId gone = node.id;
         node.crash(node.store().unsynced(), true);
-        invariants.destroy(() -> node.restore(disk, node.cluster()));
-        if (!gone.equals(disk.id())) {
-            lost.add(gone);
-            afterMillis(1, 1_000, this::retireLost);
-        }
+        invariants.destroy(() -> node.restoreToJoin(disk, node.cluster()));
         afterMillis(1, 1_000, node::boot);
     }
 
@@ -439,6 +439,34 @@ final class Disasters {
         afterMillis(1, 1_000, spare::boot);
     }
 
+    private void rehearse(SimNode node) {
+        Map<SimNode, SimNode.DiskImage> images = new LinkedHashMap<>();
+        for (SimNode member : members()) {
+            if (member == node || random.coin()) {
+                saved(member).filter(this::isKnownToBeOld).ifPresent(image -> images.put(member, image));
+            }
+        }
+        int firewallMillis = random.pick(0, 0, 500, ISOLATED_MAX_MILLIS);
+        for (SimNode copy : strangers.copies(images, random.chance(25), firewallMillis)) {
+            afterMillis(firewallMillis + 500, firewallMillis + ISOLATED_MAX_MILLIS, copy::destroy);
+        }
+    }
+
+    /** Whether every member has durably heard from a replica since it was copied. Any other copy may be a move. */
+    private boolean isKnownToBeOld(SimNode.DiskImage image) {
+        HybridTimestamp copied = Gossip.withNewRun(image.store(), image.id(), 0)
+                .get(image.id())
+                .runs()
+                .start();
+        return members().stream()
+                .filter(member -> !member.id.equals(image.id()))
+                .allMatch(member -> member.shardStates().stream()
+                        .anyMatch(state -> state.receivedUntil()
+                                        .getOrDefault(image.id(), HybridTimestamp.ZERO)
+                                        .compareTo(copied)
+                                > 0));
+    }
+
     /** Re-bootstraps the node of a process that has detected that its replica must be quarantined. */
     void replace(SimProcess process, Successor successor) {
         SimNode node = process.node;
@@ -449,6 +477,11 @@ final class Disasters {
                 node.crash();
                 ReplicaId old = node.id;
                 node.rebootstrap(successor);
+                if (node.isStranger()) {
+                    afterMillis(1, 500, node::boot);
+                    return;
+                }
+                invariants.rebuilds(node, old);
                 world.identity.replaced(node, old, successor, invariants.lastLossMillis());
                 afterMillis(1, 500, node::boot);
                 if (!plan.equals(Plan.NOTHING) && random.chance(LOST_WHILE_REBOOTSTRAPPING_PERCENT)) {

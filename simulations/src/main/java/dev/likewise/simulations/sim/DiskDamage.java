@@ -61,6 +61,10 @@ final class DiskDamage {
         return kind == null || sinceMillis >= millis;
     }
 
+    boolean isFoundAtStart() {
+        return kind == Kind.FOUND || kind == Kind.UNOPENABLE;
+    }
+
     boolean isOnStandIn() {
         return onStandIn;
     }

@@ -144,7 +144,7 @@ enum FeedMutation implements Mutation {
         }
     },
     /** A consumer of counts keeps a cursor that is ahead of the node from which it read the counts. */
-    COUNTS_NOT_REPEATED(Detector.seeds()) {
+    COUNTS_NOT_REPEATED(Detector.seeds(150)) {
         @Override
         public ClusterPosition afterCounts(ClusterPosition next, ClusterPosition end) {
             return next;

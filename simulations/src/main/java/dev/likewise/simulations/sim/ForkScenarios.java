@@ -29,7 +29,7 @@ final class ForkScenarios extends Scenarios {
         startWithDisasters(trimmed(4));
         ReplicaId forked = cluster.world.node(0).id;
         MemoryNodeStore disk = copyBeforeTheFork();
-        cluster.copy(disk, 0, 3);
+        cluster.cloneMachine(disk, 0, 3);
         cluster.like(3, "branch");
         await("node 2 has the branch", () -> cluster.count(2) == 2);
         cluster.lose(3);
@@ -82,7 +82,7 @@ final class ForkScenarios extends Scenarios {
         startWithDisasters(Plan.faultFree(4));
         MemoryNodeStore disk = copyBeforeTheFork();
         await("node 1 has the log", () -> cluster.count(1) == 2);
-        cluster.copy(disk, 0, 3);
+        cluster.cloneMachine(disk, 0, 3);
         cluster.like(3, "branch");
         await("node 2 has the branch", () -> cluster.count(2) == 2);
         cluster.lose(0);
@@ -100,7 +100,7 @@ final class ForkScenarios extends Scenarios {
         cluster.world.node(1).clock.setSkew(60_000_000);
         cluster.unlike(1, "x");
         await("node 0 has the unlike", () -> cluster.holdsTombstone(0, "x"));
-        cluster.copy(copyBeforeTheFork(), 0, 3);
+        cluster.cloneMachine(copyBeforeTheFork(), 0, 3);
         cluster.unlike(0, "x");
         cluster.like(3, "x");
         await("nodes 1 and 2 have different taps with the same stamp", () -> {

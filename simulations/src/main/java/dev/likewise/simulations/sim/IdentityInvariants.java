@@ -4,7 +4,7 @@ import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.Successor;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.replica.Input;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +16,6 @@ import java.util.stream.IntStream;
 /** Checks that clusters stay apart, that each keeps a copy of its data, and that a stuck one says so. */
 final class IdentityInvariants {
     private final World world;
-    private final Map<ReplicaId, SimProcess> lastProcess = new HashMap<>();
 
     /** The replicas that continue with the store of a retired one, which may be outdated. */
     final Set<ReplicaId> lastCopies = new HashSet<>();
@@ -31,34 +30,50 @@ final class IdentityInvariants {
         this.world = world;
     }
 
-    void started(SimProcess process) {
-        lastProcess.put(process.node.id, process);
-    }
-
     /** Checks an input before it reaches a shard. */
     void delivered(SimProcess to, int shard, Input input) {
-        if (input instanceof Input.Received received) {
+        if (input instanceof Input.Received || input instanceof Input.PeerUp) {
             requireUndamaged(to, "it receives a message");
-            SimProcess from = lastProcess.get(received.from());
-            if (from.node.isStranger() != to.node.isStranger()
-                    || from.members().cluster().conflictsWith(to.members().cluster())) {
+            requireNoCopy(to, "it accepts a link");
+            SimProcess from = to.sender;
+            if (from.members().cluster().conflictsWith(to.members().cluster())
+                    || (input instanceof Input.Received && from.node.isStranger() != to.node.isStranger())) {
                 throw new InvariantViolation(
-                        "different clusters never exchange data", to.node, shard, "a message of " + received.from());
+                        "different clusters never exchange data", to.node, shard, "a message of " + from.node.id);
             }
         }
     }
 
-    void membersChanged(SimNode node, MemberTable table) {
-        if (table.isRetired(node.id)) {
+    private static void requireNoCopy(SimProcess member, String what) {
+        if (!member.node.isStranger() && member.sender != null && member.sender.node.isCopy) {
+            throw new InvariantViolation(
+                    "a running member never gives up its store or takes writes because of a copy",
+                    member.node,
+                    InvariantViolation.ANY,
+                    what + " after a frame of " + member.sender.node.id);
+        }
+    }
+
+    void membersChanged(SimProcess process, MemberTable table) {
+        SimNode node = process.node;
+        if (!table.active().equals(process.members().active())) {
+            requireNoCopy(process, "its members change");
+        }
+        if (table.isRetired(node.id) && !node.isStranger()) {
             retiredMillis.putIfAbsent(node.id, world.time.millis());
         }
     }
 
     void decided(SimProcess process, Successor successor) {
+        requireNoCopy(process, "it gives up its store");
         if (successor.mode() == Successor.Mode.KEEP) {
             requireUndamaged(process, "it continues as the last copy");
-        } else if (successor.mode() == Successor.Mode.FOUND) {
-            checkIntervention(process.node);
+        } else if (process.node.lacksRoom) {
+            throw new InvariantViolation(
+                    "no store is given up without room for the next",
+                    process.node,
+                    InvariantViolation.ANY,
+                    successor.reason());
         }
     }
 
@@ -93,7 +108,7 @@ final class IdentityInvariants {
             lastCopies.add(node.id);
         }
         long retired = retiredMillis.getOrDefault(old, 0L);
-        if (successor.mode() == Successor.Mode.JOIN
+        if (successor.mode() != Successor.Mode.KEEP
                 && lastLossMillis < retired
                 && completeMembersOf(successor.members().cluster()).stream()
                         .noneMatch(other -> other.damage.wasIntactAt(retired))) {
@@ -117,7 +132,9 @@ final class IdentityInvariants {
         Set<SimProcess> found = new HashSet<>();
         for (SimNode node : members) {
             boolean isStuck = isDeadlocked(members) || members.stream().anyMatch(other -> areApart(node, other));
-            if (isStuck && !node.cluster().isNone() && node.process().standing().equals(Standing.GOOD)) {
+            if (isStuck
+                    && !node.cluster().isNone()
+                    && node.process().membershipStatus().equals(MembershipStatus.GOOD)) {
                 if (silent.contains(node.process())) {
                     throw new InvariantViolation(
                             "a cluster that is deadlocked or has diverged is never reported healthy",

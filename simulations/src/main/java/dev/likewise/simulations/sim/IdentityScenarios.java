@@ -2,8 +2,9 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
 import dev.likewise.node.feature.erasure.Erasure;
-import dev.likewise.replication.link.Standing.Obstacle;
+import dev.likewise.replication.link.MembershipStatus.Obstacle;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.wire.Build;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -43,37 +44,45 @@ final class IdentityScenarios extends Scenarios {
         beside((strangers, backup) -> strangers.staging(cluster.world.node(0)));
     }
 
-    @Script("a backup is restored as the only member, with production's settings")
+    @Script("a backup is restored with production's settings")
     void restoredCopyBesideProduction() {
         startWithDisasters(purged(2));
         beside((strangers, backup) -> strangers.restoredCopy(cluster.world.node(0), backup));
     }
 
-    @Script("a backup is restored in order to join, although its node is running")
+    @Script("an empty node is started with the name of one that is running")
     void replacementOfARunningNode() {
         startWithDisasters(purged(2));
-        beside((strangers, backup) -> strangers.replacement(cluster.world.node(0), backup));
+        beside((strangers, backup) -> strangers.namesake(cluster.world.node(0)));
     }
 
     private void beside(BiFunction<Strangers, SimNode.DiskImage, SimNode> start) {
         likeEverywhere("stays", "x");
         SimNode.DiskImage backup = cluster.backUp(0);
         unlikeAndPurge(0, "x");
-        MemberTable before = cluster.world.node(1).process().members();
+        MemberTable before = withoutRuns(cluster.world.node(1).process().members());
         SimNode stranger = start.apply(cluster.world.disasters.strangers, backup);
         cluster.run(LIMIT_MILLIS);
         cluster.require(
                 "the stranger has met the cluster",
-                stranger.process().standing().conflicts().size() == 2
-                        || stranger.process().standing().obstacle() == Obstacle.NAME_TAKEN);
+                stranger.process().membershipStatus().conflicts().size() == 2
+                        || stranger.process().membershipStatus().obstacle() == Obstacle.NAME_TAKEN);
         cluster.crash(0);
         cluster.run(LIMIT_MILLIS);
         cluster.converge();
         cluster.require(
                 "the members are unchanged",
                 cluster.world.nodes.stream()
-                        .allMatch(node -> node.process().members().equals(before)));
+                        .allMatch(node -> withoutRuns(node.process().members()).equals(before)));
         cluster.requireCounts(1);
+    }
+
+    private static MemberTable withoutRuns(MemberTable members) {
+        MemberTable table = members;
+        for (ReplicaId member : members.asMap().keySet()) {
+            table = table.withRuns(member, RunHistory.NONE);
+        }
+        return table;
     }
 
     @Script("a restored copy reaches a node that has lost its disk before its own cluster does")
@@ -106,22 +115,7 @@ final class IdentityScenarios extends Scenarios {
         cluster.requireCounts(2);
     }
 
-    @Script("the member that has found a node after its disk loss is lost too, before it offers a snapshot")
-    void peerlessNodeLosesItsDonor() {
-        startWithDisasters(purged(3));
-        likeEverywhere("x");
-        SimNode node = cluster.world.node(0);
-        cluster.isolate(2);
-        cluster.retire(2, node.id);
-        cluster.restartEmpty(0, StartMode.INITIALIZED);
-        cluster.like(0, "alone");
-        await("the node retires itself", () -> node.process().members().isRetired(node.id));
-        cluster.lose(1);
-        cluster.retire(2, cluster.world.node(1).id);
-        convergeUnattended(2);
-    }
-
-    @Script("two siblings that list only each other start a new cluster, and purge")
+    @Script("two siblings that list only each other found a new cluster, and purge")
     void regionReinstalledDuringAPartition() {
         startWithDisasters(purged(3).with(Plan.Regions.of(2)));
         likeEverywhere("a", "b");
@@ -130,8 +124,9 @@ final class IdentityScenarios extends Scenarios {
         List.of(0, 2).forEach(cluster::lose);
         for (int sibling : List.of(0, 2)) {
             cluster.world.node(sibling).peers = List.of(SimNode.addressOf(0), SimNode.addressOf(2));
-            cluster.restartEmpty(sibling, StartMode.BOOTSTRAP);
         }
+        cluster.restartEmpty(0, StartMode.INITIALIZED);
+        cluster.restartEmpty(2, StartMode.JOINING);
         cluster.run(LIMIT_MILLIS);
         cluster.like(0, "new");
         unlikeAndPurge(0, "x");

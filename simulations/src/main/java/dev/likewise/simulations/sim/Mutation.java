@@ -18,7 +18,7 @@ import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.ChangeBatch;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver.Successor;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Region;
@@ -272,7 +272,7 @@ interface Mutation {
         return frame;
     }
 
-    /** Returns the member table of a backup that is restored as the only member. */
+    /** Returns the member table of a restored backup. */
     default MemberTable restoredMembers(MemberTable backup, ReplicaId self) {
         return backup.foundedBy(self);
     }
@@ -282,7 +282,18 @@ interface Mutation {
         return correct;
     }
 
-    default HybridTimestamp inheritedHorizon(HybridTimestamp correct) {
+    /** Returns what a node knows of a shard whose store it cannot open. */
+    default ShardState standIn(ShardState damaged) {
+        return damaged.withoutData();
+    }
+
+    /** Returns whether a node believes that it has dialed a connection. */
+    default boolean hasDialed(boolean correct, SimProcess at) {
+        return correct;
+    }
+
+    /** Returns whether a node believes that a rebuild fits on its disk. */
+    default boolean hasRoom(boolean correct) {
         return correct;
     }
 
@@ -295,7 +306,7 @@ interface Mutation {
     }
 
     /** Returns what a node's health says about its membership. */
-    default Standing standing(Standing correct) {
+    default MembershipStatus membershipStatus(MembershipStatus correct) {
         return correct;
     }
 

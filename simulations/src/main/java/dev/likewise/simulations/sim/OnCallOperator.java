@@ -1,9 +1,13 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.replication.link.Standing;
-import dev.likewise.replication.link.Standing.Conflict;
-import dev.likewise.replication.link.Standing.Obstacle;
+import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.link.MembershipStatus.Conflict;
+import dev.likewise.replication.link.MembershipStatus.Obstacle;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Follows the advice in the nodes' health after the heal, once they have had time to recover by themselves. */
 record OnCallOperator(World world, DisasterInvariants invariants) {
@@ -17,8 +21,12 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         List<SimNode> members = world.disasters.members();
         if (members.stream().allMatch(node -> node.process() != null)) {
             world.identity.checkHealth(members);
-            if (acts && !restoreIfNoneHasData(members) && !acceptLossIfAdvised(members)) {
+            if (acts && !removeNamesake(members) && !restoreIfNoneHasData(members) && !restoreIfDamaged(members)) {
+                long before = world.counters.of(Counters.Counter.INTERVENTIONS);
                 members.forEach(this::followAdvice);
+                if (world.counters.of(Counters.Counter.INTERVENTIONS) == before) {
+                    chooseSide(members);
+                }
             }
         }
         world.time.afterMillis(PERIOD_MILLIS, () -> visit(true));
@@ -28,34 +36,52 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         List<SimNode> members =
                 all.stream().filter(node -> !node.isInAccidentalCluster()).toList();
         if (members.isEmpty()
-                || !members.stream().allMatch(node -> node.process().standing().obstacle() == Obstacle.NO_DONOR)) {
+                || !members.stream()
+                        .allMatch(node -> node.isJoining()
+                                && EnumSet.of(Obstacle.NO_DONOR, Obstacle.DAMAGED)
+                                        .contains(node.process()
+                                                .membershipStatus()
+                                                .obstacle()))) {
             return false;
+        }
+        if (members.stream().allMatch(node -> node.quarantinedStores().isEmpty())) {
+            // A restored backup is all that is left, so the others are to join it instead.
+            all.stream().filter(node -> node.toJoin.isPresent()).findFirst().ifPresent(node -> {
+                intervene(node, "keeps the restored cluster");
+                node.toJoin = Optional.empty();
+                world.intended.add(node.cluster());
+            });
         }
         members.stream()
                 .filter(node -> !node.quarantinedStores().isEmpty())
                 .findFirst()
                 .ifPresent(node -> {
                     SimNode.DiskImage quarantined = node.quarantinedStores().getFirst();
-                    intervene(node, "restores the store of " + quarantined.id() + " as the only member");
+                    intervene(node, "restores the store of " + quarantined.id());
                     node.crash();
-                    invariants.destroy(() -> node.restoreAsOnlyMember(quarantined));
+                    invariants.destroy(() -> {
+                        node.quarantinedStores().removeFirst();
+                        node.restore(quarantined);
+                    });
                     node.boot();
                 });
         return true;
     }
 
-    /** Runs the command on one node only, and forces it if the members that are awaited are gone. */
-    private boolean acceptLossIfAdvised(List<SimNode> members) {
+    /** Restores one node only, and only if the members that are awaited are gone. */
+    private boolean restoreIfDamaged(List<SimNode> members) {
         for (SimNode node : members) {
-            Standing standing = node.process().standing();
-            if (standing.obstacle() == Obstacle.DAMAGED
-                    && standing.donors().isEmpty()
+            MembershipStatus membership = node.process().membershipStatus();
+            if (membership.obstacle() == Obstacle.DAMAGED
+                    && !node.isJoining()
+                    && membership.donors().isEmpty()
                     && world.intended.contains(node.cluster())
-                    && standing.conflicts().stream()
+                    && membership.conflicts().stream()
                             .noneMatch(conflict -> conflict.shouldJoin() && isIntended(conflict))
-                    && members.stream().noneMatch(other -> standing.awaited().contains(other.id))) {
-                intervene(node, "accepts the loss");
-                node.process().acceptLoss(!standing.awaited().isEmpty());
+                    && members.stream().noneMatch(other -> membership.awaited().contains(other.id))) {
+                intervene(node, "restores the damaged store");
+                world.identity.checkIntervention(node);
+                node.restoreInPlace();
                 return true;
             }
         }
@@ -69,19 +95,21 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
 
     private void followAdvice(SimNode node) {
         SimProcess process = node.process();
-        Standing standing = process.standing();
+        MembershipStatus membership = process.membershipStatus();
         List<SimNode> members = world.disasters.members();
         // The advice for a member that cannot be reached, and whose disk is gone.
         process.members().active().stream()
                 .filter(member -> members.stream().noneMatch(other -> other.id.equals(member)))
                 .forEach(process::retire);
-        standing.awaited().stream()
+        membership.awaited().stream()
                 .filter(member -> members.stream().noneMatch(other -> other.id.equals(member)))
                 .forEach(process::retire);
-        if (standing.obstacle() == Obstacle.NAME_TAKEN) {
-            removeNamesake(node);
+        if (membership.obstacle() == Obstacle.NAME_TAKEN) {
+            intervene(node, "restarts the node, whose namesake is gone");
+            node.stop();
+            node.boot();
         } else if ((node.isAlone() || node.isJoining())
-                && standing.conflicts().isEmpty()
+                && membership.conflicts().isEmpty()
                 && members.stream()
                         .noneMatch(other -> other != node
                                 && (node.isAlone() ? other.knowsAddressOf(node) : node.knowsAddressOf(other)))) {
@@ -94,7 +122,7 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
             node.boot();
         } else {
             // Where the nodes cannot tell which of two clusters is the real one, the operator can.
-            standing.conflicts().stream()
+            membership.conflicts().stream()
                     .filter(this::isIntended)
                     .filter(conflict -> conflict.shouldJoin() || node.isInAccidentalCluster())
                     .findFirst()
@@ -102,13 +130,18 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         }
     }
 
+    /** Where no node gives advice about two clusters, keeps the one that has purged more, as the runbook says. */
+    private void chooseSide(List<SimNode> members) {
+        members.stream()
+                .flatMap(node -> node.process().membershipStatus().conflicts().stream()
+                        .filter(conflict -> conflict.kind() == Conflict.Kind.OTHER_CLUSTER && isIntended(conflict))
+                        .map(conflict -> Map.entry(node, conflict)))
+                .min(Map.Entry.comparingByValue(Comparator.comparing(Conflict::undoesRemovals)
+                        .thenComparing(conflict -> conflict.cluster().toString())))
+                .ifPresent(choice -> join(choice.getKey(), choice.getValue()));
+    }
+
     private void join(SimNode node, Conflict conflict) {
-        if (!conflict.cluster().equals(node.cluster())
-                && node.process().standing().conflicts().stream()
-                        .anyMatch(other -> other.peer().fullName().equals(node.id.fullName()))) {
-            removeNamesake(node);
-            return;
-        }
         intervene(node, "ends " + conflict);
         if (!node.isInAccidentalCluster()) {
             world.identity.checkIntervention(node);
@@ -119,9 +152,18 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         node.process().join(conflict.cluster(), conflict.undoesRemovals());
     }
 
-    private void removeNamesake(SimNode node) {
-        intervene(node, "removes the node, because a copy of its old disk has taken its place");
-        invariants.destroy(node::destroy);
+    /** Of two machines with one name, keeps the one that the cluster has accepted, or else the original. */
+    private boolean removeNamesake(List<SimNode> members) {
+        Optional<SimNode> surplus = members.stream()
+                .filter(node -> members.stream()
+                        .anyMatch(other -> other != node && other.id.fullName().equals(node.id.fullName())))
+                .max(Comparator.comparing((SimNode node) -> !node.process().acceptsWrites())
+                        .thenComparing(node -> node.index));
+        surplus.ifPresent(node -> {
+            intervene(node, "removes the node, because another has its name");
+            invariants.destroy(node::destroy);
+        });
+        return surplus.isPresent();
     }
 
     private void intervene(SimNode node, String action) {

@@ -281,8 +281,8 @@ record Plan(
     /**
      * Limits of the links in virtual milliseconds; see {@link dev.likewise.replication.link.GossipSettings}.
      *
-     * @param discovery whether the bootstrap nodes know only some peers, and must find out that their cluster is new.
-     *     Otherwise they all know each other, and accept writes from the start
+     * @param discovery whether the bootstrap nodes know only some peers, and join the first one, which has founded the
+     *     cluster. Otherwise they all know each other, and accept writes from the start
      */
     record Links(
             long heartbeatMillis,

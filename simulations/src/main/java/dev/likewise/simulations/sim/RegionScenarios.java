@@ -215,7 +215,7 @@ final class RegionScenarios extends Scenarios {
         cluster.lose(0);
         cluster.require("the response reports region", like.durability() == Durability.REGION);
         cluster.run(2 * cluster.world.plan.links().timeoutMillis());
-        cluster.world.node(0).provision(StartMode.BOOTSTRAP);
+        cluster.world.node(0).provision(StartMode.JOINING);
         convergeTo(1);
     }
 
@@ -226,11 +226,12 @@ final class RegionScenarios extends Scenarios {
     void siblingHasAnotherBranch() {
         startWithDisasters(PAIR);
         MemoryNodeStore empty = cluster.copyOfDisk(0);
-        response(send(0, userOf(0), true));
+        String user = userOf(0);
+        response(send(0, user, true));
         cluster.isolate(0);
         cluster.rollBack(0, empty);
         cluster.run(2 * cluster.world.plan.links().timeoutMillis());
-        Request like = response(send(0, "ann", true)).request;
+        Request like = response(send(0, user, true)).request;
         cluster.heal(0, 2);
         long until = cluster.world.time.millis() + LIMIT_MILLIS;
         while (cluster.counter(Counter.REBOOTSTRAPS) == 0) {
@@ -239,7 +240,7 @@ final class RegionScenarios extends Scenarios {
             IntStream.range(0, 3).forEach(retry -> cluster.simulation.workload.repeat(like, 0));
             cluster.run(1);
         }
-        convergeTo(2);
+        convergeTo(1);
     }
 
     /** Node 1 is the origin. Node 0 is the bridgehead of node 2. */

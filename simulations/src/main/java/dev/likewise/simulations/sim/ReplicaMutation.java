@@ -46,15 +46,13 @@ enum ReplicaMutation implements Mutation {
     PURGE_BEFORE_ALL_MET(BrokenRule.PURGE_BEFORE_ALL_MET, Detector.seeds(200)),
     PURGE_BEFORE_MEMBERS_MET(
             BrokenRule.PURGE_BEFORE_MEMBERS_MET, Detector.scenario("join-before-bootstrap-nodes-connect")),
-    BOOTSTRAP_BEFORE_ALL_MET(
-            BrokenRule.BOOTSTRAP_BEFORE_ALL_MET, Detector.scenario("handshake-interrupted-after-founding")),
+    OLDER_DONOR_ACCEPTED(BrokenRule.OLDER_DONOR_ACCEPTED, Detector.scenario("sibling-joins-an-older-copy")),
     OWN_LOG_TRIMMED_UNREPLICATED(BrokenRule.OWN_LOG_TRIMMED_UNREPLICATED, Detector.seeds()),
     HORIZON_IGNORED(BrokenRule.HORIZON_IGNORED, Detector.seeds(150)),
     VECTOR_ADVANCED_EARLY(BrokenRule.VECTOR_ADVANCED_EARLY, Detector.seeds()),
     MERGED_EARLY(BrokenRule.MERGED_EARLY, Detector.seeds()),
     TOMBSTONE_POSITION_TOO_EARLY(BrokenRule.TOMBSTONE_POSITION_TOO_EARLY, Detector.seeds()),
     FOREIGN_WRITES_ACCEPTED(BrokenRule.FOREIGN_WRITES_ACCEPTED, Detector.scenario("write-in-flight-at-cutover")),
-    CELL_BOOTSTRAPS_AGAIN(BrokenRule.CELL_BOOTSTRAPS_AGAIN, Detector.scenario("last-data-of-a-cell-is-quarantined")),
     MOVED_REGISTERS_MERGED(BrokenRule.MOVED_REGISTERS_MERGED, Detector.scenario("moved-likes-relayed-after-the-drop")),
     CUTOVER_WITHOUT_COMPARISON(
             BrokenRule.CUTOVER_WITHOUT_COMPARISON, Detector.scenario("new-nodes-copy-a-damaged-member")),

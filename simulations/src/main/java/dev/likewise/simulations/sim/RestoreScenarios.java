@@ -7,7 +7,6 @@ import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.simulations.sim.Counters.Counter;
-import dev.likewise.simulations.sim.Simulation.Mode;
 import java.util.List;
 
 /** Scenarios in which a node returns to its cluster with an old or empty disk. */
@@ -137,7 +136,7 @@ final class RestoreScenarios extends Scenarios {
         convergeTo(1);
     }
 
-    @Script("a bootstrap node without peers loses its disk, and purges on its own before its cluster finds it")
+    @Script("a node that has lost its disk is started with --init, and purges on its own before its cluster finds it")
     void peerlessNodeRestartsEmpty() {
         startWithDisasters(purged(3));
         likeEverywhere("before");
@@ -149,70 +148,24 @@ final class RestoreScenarios extends Scenarios {
         cluster.unlike(0, "x");
         await("node 0 purges on its own", () -> cluster.counter(Counter.PURGES) == 1);
         cluster.converge();
-        cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);
+        cluster.require("it joins only when it is told to", cluster.counter(Counter.INTERVENTIONS) == 1);
         cluster.require("only node 0 re-bootstraps", cluster.counter(Counter.REBOOTSTRAPS) == 1);
         cluster.requireCounts(2);
     }
 
-    @Script("two bootstrap nodes lose their disks and find each other, while the third region is unreachable")
+    @Script("two nodes lose their disks and find each other, while the third region is unreachable")
     void twoRegionsRestartEmpty() {
         startWithDisasters(purged(3));
         likeEverywhere("x");
         cluster.isolate(2);
-        cluster.restartEmpty(0, StartMode.BOOTSTRAP);
-        cluster.restartEmpty(1, StartMode.BOOTSTRAP);
+        cluster.restartEmpty(0, StartMode.JOINING);
+        cluster.restartEmpty(1, StartMode.JOINING);
         cluster.run(5_000);
         cluster.require(
                 "no node serves an empty cluster while a peer may have data",
                 cluster.world.node(0).process().isJoining()
                         && cluster.world.node(1).process().isJoining());
         convergeTo(1);
-    }
-
-    @Script("a new node hears from an empty region, which never hears from it, bootstraps and purges")
-    void handshakeInterruptedDuringBootstrap() {
-        startDisconnected(purged(3).with(Plan.Regions.of(2)), Mode.DISASTERS);
-        interruptedHandshake(false);
-    }
-
-    @Script("a new node learns the id of a cluster that is about to start, and that never hears from it")
-    void handshakeInterruptedAfterFounding() {
-        startDisconnected(
-                purged(3).with(Plan.Regions.of(2)).with(new Plan.Driver(1_000, 5_000, 3_000, true, 64)),
-                Mode.DISASTERS);
-        interruptedHandshake(true);
-    }
-
-    /** Nodes 0 and 2 are siblings that list only each other, so they wait for the grace period and then start. */
-    private void interruptedHandshake(boolean afterFounding) {
-        World world = cluster.world;
-        world.nodes.forEach(node -> cluster.lose(node.index));
-        for (SimNode node : world.nodes) {
-            node.peers = List.of(SimNode.addressOf(0), SimNode.addressOf(2));
-            node.provision(StartMode.BOOTSTRAP);
-        }
-        cluster.boot(0);
-        cluster.boot(2);
-        cluster.run(100);
-        if (afterFounding) {
-            await("the siblings agree on an id", () -> !world.node(0).cluster().isNone());
-        }
-        // The connections of node 1 open after 100 ms, and its Hellos would arrive after 200 ms.
-        List.of(0, 2).forEach(sibling -> world.network.partitions.slow(1, sibling, 100_000));
-        cluster.boot(1);
-        cluster.run(150);
-        cluster.isolate(1);
-        cluster.require(
-                "node 1 knows both siblings, which do not know it",
-                world.node(1).process().members().active().size() == 3
-                        && world.node(0).process().members().active().size() == 2);
-        await("the siblings start", () -> !world.node(0).process().isJoining());
-        world.intended.add(world.node(0).cluster());
-        cluster.like(0, "stays");
-        raiseHorizon(0);
-        cluster.converge();
-        cluster.require("no node has started without the others", cluster.counter(Counter.REBOOTSTRAPS) == 0);
-        cluster.requireCounts(1);
     }
 
     @Script("the last node with data is lost while the others re-bootstrap, and one quarantined store is restored")
@@ -223,9 +176,13 @@ final class RestoreScenarios extends Scenarios {
         cluster.isolate(1);
         cluster.like(1, "only at node 1");
         cluster.run(500);
+        cluster.healLinks();
+        for (int node : List.of(0, 1)) {
+            cluster.world.network.partitions.stall(2, node, 0);
+            cluster.retire(2, cluster.world.node(node).id);
+        }
+        await("both give up their stores", () -> cluster.counter(Counter.REBOOTSTRAPS) == 2);
         cluster.restartEmpty(2, StartMode.JOINING);
-        cluster.restore(0, cluster.backUp(0));
-        cluster.restore(1, cluster.backUp(1));
         cluster.healLinks();
         cluster.run(5_000);
         cluster.require(

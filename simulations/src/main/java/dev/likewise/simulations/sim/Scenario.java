@@ -26,6 +26,7 @@ record Scenario(String name, String description, Supplier<Scenarios> group, Cons
             ForkScenarios::new,
             RestoreScenarios::new,
             IdentityScenarios::new,
+            CopyScenarios::new,
             DamageScenarios::new,
             AntiEntropyScenarios::new,
             FeedScenarios::new,

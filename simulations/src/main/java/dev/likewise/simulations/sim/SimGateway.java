@@ -26,7 +26,8 @@ import java.util.TreeSet;
  * belongs. Its links are simplified to calls with a random delay.
  */
 final class SimGateway {
-    private static final long TICK_MILLIS = 100;
+    /** The longest time for which a gateway keeps the status of a node. */
+    static final long TICK_MAX_MILLIS = 150;
 
     /** The last status of a node, and the process that has sent it. */
     private record Link(SimProcess process, CellNode node) {}
@@ -105,7 +106,7 @@ final class SimGateway {
         if (world.cells.gateways.contains(this)) {
             world.cells.invariants.checkGateway(this);
         }
-        world.time.afterMillis(random.between(TICK_MILLIS / 2, TICK_MILLIS * 3 / 2), this::tick);
+        world.time.afterMillis(random.between(TICK_MAX_MILLIS / 3, TICK_MAX_MILLIS), this::tick);
     }
 
     private void adopt(CellMap merged) {

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The network between nodes: opens connections, carries frames, and breaks connections. */
 final class SimNetwork {
@@ -60,17 +61,22 @@ final class SimNetwork {
 
     /** Starts a connection attempt, whose result is reported to the process later. */
     void dial(SimProcess from, long link, String address) {
-        Optional<SimNode> target =
-                world.nodes.stream().filter(node -> node.isAt(address)).findFirst();
+        Optional<SimNode> target = Stream.concat(
+                        world.nodes.stream().filter(node -> !from.node.isFirewalled && node.isAt(address)),
+                        world.copies.stream()
+                                .filter(copy -> from.node.isCopy
+                                        && !copy.isAbsent()
+                                        && copy.address().equals(address)))
+                .findFirst();
         int a = from.node.index;
         if (target.isEmpty() || partitions.isPartitioned(a, target.get().index)) {
             notConnected(from, link, random.between(REJECTED_MICROS, TIMEOUT_MAX_MICROS), "no response");
             return;
         }
-        world.time.after(delayMicros(a, target.get().index), () -> arrive(from, link, target.get()));
+        world.time.after(delayMicros(a, target.get().index), () -> arrive(from, link, address, target.get()));
     }
 
-    private void arrive(SimProcess from, long link, SimNode target) {
+    private void arrive(SimProcess from, long link, String address, SimNode target) {
         int a = from.node.index;
         int b = target.index;
         if (partitions.isPartitioned(a, b) || partitions.isPartitioned(b, a) || target.isPoweredOff()) {
@@ -78,7 +84,7 @@ final class SimNetwork {
         } else if (target.process() == null || !from.isAlive()) {
             notConnected(from, link, delayMicros(b, a), "connection refused");
         } else {
-            connect(from, link, target.process());
+            connect(from, link, address, target.process());
         }
     }
 
@@ -86,7 +92,7 @@ final class SimNetwork {
         from.after(micros, () -> from.closed(link, reason));
     }
 
-    private void connect(SimProcess from, long link, SimProcess to) {
+    private void connect(SimProcess from, long link, String address, SimProcess to) {
         long back = delayMicros(to.node.index, from.node.index);
         Endpoint dialed = new Endpoint(from, link, world.time.now() + back);
         Endpoint accepted = new Endpoint(to, to.nextLinkId(), world.time.now());
@@ -97,7 +103,7 @@ final class SimNetwork {
         to.connected(accepted, from.node.address(), false);
         from.after(back, () -> {
             if (dialed.isOpen()) {
-                from.connected(dialed, to.node.address(), true);
+                from.connected(dialed, address, true);
             }
         });
     }

@@ -16,6 +16,7 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
+import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.wire.Build;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayDeque;
@@ -24,6 +25,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
  * The state of one node that outlives its process. Its disk retains synced data unless {@link Disasters} destroys it. A
@@ -40,8 +42,23 @@ final class SimNode {
     List<String> peers;
     /** The node's {@code cell} setting. */
     String cell = ClusterMember.MAIN_CELL;
-    /** Whether the node started with an empty disk and has not yet retired its previous incarnations. */
-    boolean retiresPreviousIncarnations;
+    /** The cluster that an operator tells a restored node to join, as soon as the node has met it. */
+    Optional<ClusterId> toJoin = Optional.empty();
+
+    /** Whether this stranger runs on a copy of a member's disk, or descends from one. */
+    boolean isCopy;
+
+    /** Whether this stranger announces the address of its original, which leads to the original. */
+    boolean hasAddressOfOriginal;
+
+    /** Whether the next process is a clone of a running one, as after a snapshot that includes a machine's memory. */
+    boolean resumesRun;
+
+    /** Whether this stranger can reach only other strangers. */
+    boolean isFirewalled;
+
+    /** Whether the disk is too full for a second store. */
+    boolean lacksRoom;
 
     /** Counts the {@link Strangers} from 1; 0 for any other node. */
     long strangerNumber;
@@ -97,8 +114,8 @@ final class SimNode {
 
     /** The address that the node announces. */
     String address() {
-        if (isStranger()) {
-            return "stranger:7000";
+        if (isStranger() && !hasAddressOfOriginal) {
+            return "stranger" + index + ":7000";
         }
         return moves == 0 ? addressOf(index) : "m" + index + ":" + (7_000 + moves);
     }
@@ -254,12 +271,12 @@ final class SimNode {
     /**
      * Provisions a machine with an empty disk.
      *
-     * @param mode {@code INITIALIZED} for a bootstrap node without peers
+     * @param mode {@code INITIALIZED} for a node that is started with {@code --init} and without peers
      */
     void provision(StartMode mode) {
         absent = false;
         begin(MemoryNodeStore.create(store.shards(), faults), id, mode);
-        retiresPreviousIncarnations = true;
+        toJoin = Optional.empty();
         peerless = mode == StartMode.INITIALIZED;
         peersAdded = false;
 
@@ -301,7 +318,7 @@ final class SimNode {
         store = disk;
         damage.clear();
         id = owner;
-        retiresPreviousIncarnations = false;
+        toJoin = Optional.empty();
         startMode = StartMode.INITIALIZED;
         peerless = false;
     }
@@ -311,25 +328,34 @@ final class SimNode {
         return new DiskImage(id, store.copy());
     }
 
-    /** Runs {@code likewise restore --join}. No process may be running. */
-    void restore(DiskImage backup, ClusterId cluster) {
-        provisionWith(backup.store().copy(), backup.id());
-        rebootstrap(new Successor("restored", store.members().toJoin(cluster, id), Successor.Mode.JOIN));
-        retiresPreviousIncarnations = true;
-    }
-
-    /** Runs {@code likewise restore --only-member}. No process may be running. */
-    void restoreAsOnlyMember(DiskImage backup) {
-        quarantinedStores.clear();
-        provisionWith(backup.store().copy(), backup.id());
-        begin(store, id, StartMode.INITIALIZED);
-        store.saveMembers(world.mutation.restoredMembers(store.members(), id));
+    /** Runs {@code likewise restore}, for a cluster that is to continue. No process may be running. */
+    void restore(DiskImage backup) {
+        restoreToJoin(backup, ClusterId.NONE);
         world.intended.add(cluster());
     }
 
-    /** Whether the node has accepted a loss, and has yet to recover its data. */
-    boolean isRestoring() {
-        return !quarantinedStores.isEmpty() && cluster().equals(ClusterId.foundedBy(id));
+    /** Stops the node, restores what is readable of its own disk, and starts it again. */
+    void restoreInPlace() {
+        boolean isIntended = !isInAccidentalCluster();
+        crash(0, false);
+        damage.clear();
+        ReplicaId old = id;
+        begin(store, id, StartMode.INITIALIZED);
+        store.saveMembers(world.mutation.restoredMembers(store.members(), id));
+        world.identity.lastCopies.add(id);
+        world.disasters.invariants.rebuilds(this, old);
+        if (isIntended) {
+            world.intended.add(cluster());
+        }
+        boot();
+    }
+
+    /** Runs {@code likewise restore}, and later {@code likewise cluster join}. No process may be running. */
+    void restoreToJoin(DiskImage backup, ClusterId cluster) {
+        provisionWith(backup.store().copy(), backup.id());
+        begin(store, id, StartMode.INITIALIZED);
+        store.saveMembers(world.mutation.restoredMembers(store.members(), id));
+        toJoin = Optional.of(cluster).filter(target -> !target.isNone());
     }
 
     boolean isStranger() {
@@ -352,9 +378,6 @@ final class SimNode {
 
     /** Begins a new incarnation. No process may be running. */
     void rebootstrap(Successor successor) {
-        MemberTable members = successor.members();
-        boolean founds = successor.mode() == Successor.Mode.FOUND;
-        retiresPreviousIncarnations |= !members.cluster().equals(cluster());
         if (successor.mode() == Successor.Mode.KEEP) {
             boolean duplicated = world.duplicated.contains(id);
             begin(store.reopen(), id, startMode);
@@ -363,18 +386,23 @@ final class SimNode {
                 world.duplicated.add(id);
             }
         } else {
+            List<ShardState> states = shardStates();
             quarantinedStores.addLast(new DiskImage(id, store));
-            begin(
-                    MemoryNodeStore.create(store.shards(), faults),
-                    id,
-                    founds ? StartMode.INITIALIZED : StartMode.JOINING);
+            begin(MemoryNodeStore.create(store.shards(), faults), id, StartMode.JOINING);
             damage.clear();
+            toJoin = Optional.empty();
+            if (successor.mode() == Successor.Mode.REBUILD) {
+                Successor.inheritPurges(store, states);
+            }
         }
-        store.saveMembers(founds ? members.foundedBy(id) : members);
-        if (founds && world.intended.contains(members.cluster())) {
-            world.intended.add(cluster());
-        }
+        store.saveMembers(successor.members());
         world.trace.log(index, () -> "re-bootstraps as " + id);
+    }
+
+    List<ShardState> shardStates() {
+        return IntStream.range(0, store.shards())
+                .mapToObj(shard -> store.shard(shard).state())
+                .toList();
     }
 
     private void begin(MemoryNodeStore with, ReplicaId old, StartMode mode) {

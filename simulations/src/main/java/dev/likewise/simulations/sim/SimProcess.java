@@ -14,7 +14,9 @@ import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.link.MembershipStatus.Obstacle;
+import dev.likewise.replication.link.Refusal;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.region.Durability;
@@ -29,6 +31,7 @@ import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -59,6 +62,11 @@ final class SimProcess implements LinkDriver {
     private boolean storeHealthy = true;
     private boolean draining;
     private boolean damaged;
+    private boolean isInConflict;
+
+    /** The process whose frame is being handled; null at other times. */
+    SimProcess sender;
+
     private long pausedUntil;
     private long delayedUntil;
     private long sendsAt;
@@ -69,7 +77,13 @@ final class SimProcess implements LinkDriver {
         this.random = random;
         this.build = node.nextBuild();
         this.steps = new StepScheduler(world, this);
-        this.members = node.store().members();
+        this.members = node.resumesRun
+                ? node.store().members()
+                : Gossip.withNewRun(node.store(), node.id, random.generator().nextLong());
+        node.resumesRun = false;
+        if (!node.damage.isFoundAtStart()) {
+            node.store().saveMembers(members);
+        }
         steps.load(members, views::add);
         Plan.Links links = world.plan.links();
         GossipSettings settings = new GossipSettings(
@@ -92,14 +106,7 @@ final class SimProcess implements LinkDriver {
     }
 
     void start() {
-        world.identity.started(this);
         node.damage.processStarted();
-        if (node.beginning() == StartMode.BOOTSTRAP) {
-            gossip.allowFounding(world.plan.replicas().relayGraceMillis());
-        }
-        if (node.retiresPreviousIncarnations) {
-            gossip.retirePreviousIncarnations(() -> node.retiresPreviousIncarnations = false);
-        }
         tickLinks();
         tickShards();
         if (world.erasing && !node.isStranger()) {
@@ -110,6 +117,14 @@ final class SimProcess implements LinkDriver {
     private void tickLinks() {
         gossip.tick(node.clock.now());
         cell.poll();
+        MembershipStatus membership = gossip.membershipStatus();
+        isInConflict = EnumSet.of(Obstacle.COPY, Obstacle.OTHER_CLUSTER, Obstacle.NAME_TAKEN)
+                .contains(membership.obstacle());
+        node.toJoin
+                .filter(cluster -> !members.isRetired(node.id)
+                        && membership.conflicts().stream()
+                                .anyMatch(met -> met.cluster().equals(cluster) && !met.undoesRemovals()))
+                .ifPresent(cluster -> join(cluster, false));
         after(1_000 * world.plan.links().tickMillis(), this::tickLinks);
     }
 
@@ -151,6 +166,8 @@ final class SimProcess implements LinkDriver {
             return views();
         }
         MemoryNodeStore empty = MemoryNodeStore.create(views.size());
+        empty.initialize(
+                node.shardStates().stream().map(world.mutation::standIn).toList());
         return IntStream.range(0, views.size())
                 .mapToObj(shard -> Mutation.NONE
                         .replica(
@@ -214,7 +231,7 @@ final class SimProcess implements LinkDriver {
     void connected(SimNetwork.Endpoint end, String remote, boolean dialed) {
         run(() -> {
             ends.put(end.link, end);
-            gossip.connected(node.clock.now(), end.link, remote, dialed);
+            gossip.connected(node.clock.now(), end.link, remote, world.mutation.hasDialed(dialed, this));
         });
     }
 
@@ -223,7 +240,9 @@ final class SimProcess implements LinkDriver {
             world.trace.digest(Arrays.hashCode(bytes));
             Frame frame = cell.received(world.mutation.received(parse(bytes), this));
             world.counters.add(Counter.DELTAS_RECEIVED, frame.getDeltas().getDeltasCount());
+            sender = ends.containsKey(link) ? ends.get(link).remote() : null;
             gossip.received(node.clock.now(), link, frame);
+            sender = null;
             if (frame.hasHello() && ends.containsKey(link)) {
                 MessageInvariants.checkProtocol(ends.get(link));
             }
@@ -279,7 +298,7 @@ final class SimProcess implements LinkDriver {
     @Override
     public void membersChanged(MemberTable table) {
         world.checker.membersChanged(node, table);
-        world.identity.membersChanged(node, table);
+        world.identity.membersChanged(this, table);
         members = table;
         if (storeHealthy) {
             saveMembers();
@@ -313,6 +332,11 @@ final class SimProcess implements LinkDriver {
     }
 
     @Override
+    public boolean hasRoomForRebuild() {
+        return world.mutation.hasRoom(!node.lacksRoom);
+    }
+
+    @Override
     public void replaceWith(Successor successor) {
         world.identity.decided(this, successor);
         if (world.disasters != null) {
@@ -325,7 +349,7 @@ final class SimProcess implements LinkDriver {
     // ---- taps ----
 
     boolean acceptsWrites() {
-        return !draining && !isJoining() && !node.isRestoring() && !members.isRetired(node.id);
+        return !draining && !isJoining() && !isInConflict && !members.isRetired(node.id);
     }
 
     void deliver(Input.LocalWrite tap) {
@@ -428,27 +452,22 @@ final class SimProcess implements LinkDriver {
     void join(ClusterId cluster, boolean force) {
         world.trace.log(node.index, () -> "OPERATOR: joins cluster " + cluster + (force ? " by force" : ""));
         world.dismissed.add(node.id);
-        command(() -> gossip.join(node.clock.now(), gossip.donorIn(cluster, force)));
-    }
-
-    /** Runs {@code likewise cluster accept-loss}, which the node may reject. */
-    void acceptLoss(boolean force) {
-        command(() -> gossip.acceptLoss(node.clock.now(), force));
+        command(() -> gossip.join(node.clock.now(), cluster, force, false));
     }
 
     private void command(Runnable command) {
         run(() -> {
             try {
                 command.run();
-            } catch (IllegalStateException e) {
+            } catch (Refusal e) {
                 world.trace.log(node.index, () -> "rejects: " + e.getMessage());
             }
         });
     }
 
     /** What the node's health reports about its membership. */
-    Standing standing() {
-        return world.mutation.standing(gossip.standing());
+    MembershipStatus membershipStatus() {
+        return world.mutation.membershipStatus(gossip.membershipStatus());
     }
 
     /** Sends a message after a short delay, as another thread would, preserving the order of messages. */

@@ -4,8 +4,11 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.replica.Replica.StartMode;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Starts nodes beside the cluster, with the name and the settings of one of its members. They are not among
@@ -20,22 +23,46 @@ record Strangers(World world, SeededRandom random) {
         });
     }
 
-    /** Tests a backup with {@code restore --only-member}. */
+    /** Tests a backup with {@code likewise restore}. */
     SimNode restoredCopy(SimNode member, SimNode.DiskImage backup) {
-        return start(member, node -> node.restoreAsOnlyMember(backup));
+        return start(member, node -> node.restore(backup));
     }
 
-    /** Runs {@code restore --join}, although the member is running. */
-    SimNode replacement(SimNode member, SimNode.DiskImage backup) {
-        return start(member, node -> node.restore(backup, backup.cluster()));
+    /** Starts an empty node with the name of a member that is running. */
+    SimNode namesake(SimNode member) {
+        return start(member, node -> node.provision(StartMode.JOINING));
+    }
+
+    /**
+     * Starts volume snapshots of some members, which have each other as peers besides those of their originals.
+     *
+     * @param hasSameAddress whether they announce the addresses of their originals
+     * @param firewallMillis how long they can reach only each other
+     */
+    List<SimNode> copies(Map<SimNode, SimNode.DiskImage> images, boolean hasSameAddress, long firewallMillis) {
+        List<String> ofCopies = images.keySet().stream()
+                .map(member -> "stranger" + member.index + ":7000")
+                .toList();
+        List<SimNode> copies = new ArrayList<>();
+        images.forEach((member, image) -> copies.add(start(member, node -> {
+            node.provisionWith(image.store().copy(), image.id());
+            node.peers = random.coin()
+                    ? ofCopies
+                    : Stream.concat(ofCopies.stream(), member.peers.stream()).toList();
+            node.isCopy = true;
+            node.hasAddressOfOriginal = hasSameAddress;
+            node.isFirewalled = firewallMillis > 0;
+        })));
+        world.time.afterMillis(firewallMillis, () -> copies.forEach(copy -> copy.isFirewalled = false));
+        return copies;
     }
 
     private SimNode start(SimNode member, Consumer<SimNode> install) {
         world.counters.increment(Counters.Counter.STRANGERS);
         SimNode node = new SimNode(world, member.index, member.peers, StartMode.JOINING, random.split());
         node.strangerNumber = world.counters.of(Counters.Counter.STRANGERS);
-        world.strangers.add(node);
         install.accept(node);
+        (node.isCopy ? world.copies : world.strangers).add(node);
         node.boot();
         if (!node.isJoining()) {
             // The unlike is purged without the cluster, which would force its members to re-bootstrap.

@@ -1,6 +1,5 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostWrites;
@@ -35,7 +34,7 @@ final class TapRecovery {
     /** Starts on the next store if the node has joined and no recovered tap is in flight. */
     void proceed() {
         SimNode.DiskImage next = node.quarantinedStores().peekFirst();
-        if (next != null && inFlight == 0 && !process.isJoining() && process.isAlive()) {
+        if (next != null && !node.isStranger() && inFlight == 0 && !process.isJoining() && process.isAlive()) {
             begin(next);
         }
     }
@@ -113,27 +112,7 @@ final class TapRecovery {
         }
     }
 
-    /** Returns whether the horizons are durable. Otherwise the next published step repeats the recovery. */
-    private boolean inheritHorizons(SimNode.DiskImage old) {
-        boolean durable = true;
-        for (int shard = 0; shard < world.shards(); shard++) {
-            HybridTimestamp horizon = world.mutation.inheritedHorizon(
-                    old.store().shard(shard).state().horizon());
-            if (process.view(shard).horizon().compareTo(horizon) < 0) {
-                process.deliver(shard, new Input.InheritHorizon(horizon));
-                durable = false;
-            }
-        }
-        return durable;
-    }
-
     private void advance() {
-        if (isPrepared
-                && node.isRestoring()
-                && node.quarantinedStores().size() == 1
-                && !inheritHorizons(node.quarantinedStores().getFirst())) {
-            return;
-        }
         if (isPrepared) {
             node.quarantinedStores().removeFirst();
         }

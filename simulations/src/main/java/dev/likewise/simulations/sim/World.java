@@ -60,6 +60,9 @@ final class World {
     final List<SimNode> nodes = new ArrayList<>();
     final List<SimNode> strangers = new ArrayList<>();
 
+    /** The strangers that have started on copies of the members' disks. */
+    final List<SimNode> copies = new ArrayList<>();
+
     /** All requests so far. Each retry is a separate request. */
     final List<Request> requests = new ArrayList<>();
 
@@ -107,19 +110,19 @@ final class World {
         for (int index = 0; index < plan.nodes(); index++) {
             boolean joins = index >= plan.bootstrapNodes();
             List<String> peers = joins ? donorsOf(random) : peersOf(index, random);
-            nodes.add(new SimNode(this, index, peers, joins ? StartMode.JOINING : startMode(peers), random.split()));
+            nodes.add(new SimNode(
+                    this,
+                    index,
+                    peers,
+                    joins || (index > 0 && discoversPeers()) ? StartMode.JOINING : StartMode.INITIALIZED,
+                    random.split()));
         }
-        // Nodes that start at once stand for a cluster that was bootstrapped before the schedule.
+        // Nodes that start at once stand for a cluster that was founded before the schedule.
         MemberTable founded = MemberTable.EMPTY.with(ClusterId.foundedBy(node(0).id));
         intended.add(founded.cluster());
         nodes.stream()
                 .filter(node -> !node.isJoining())
                 .forEach(node -> node.store().saveMembers(founded));
-    }
-
-    /** As in production, a bootstrap node without peers starts immediately. */
-    private StartMode startMode(List<String> peers) {
-        return discoversPeers() && !peers.isEmpty() ? StartMode.BOOTSTRAP : StartMode.INITIALIZED;
     }
 
     /** If a link stays partitioned or a node stays down, discovery could never connect all bootstrap nodes. */

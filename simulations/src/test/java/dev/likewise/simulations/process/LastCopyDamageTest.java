@@ -1,6 +1,6 @@
 package dev.likewise.simulations.process;
 
-import static dev.likewise.simulations.process.OperatorMistakesTest.shell;
+import static dev.likewise.simulations.process.TwoRegions.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -260,8 +260,8 @@ class LastCopyDamageTest {
     private String advice(NodeProcess node, String words) {
         JsonNode health = await().until(
                         () -> health(node),
-                        found -> OperatorMistakesTest.command(found, words).isPresent());
-        return OperatorMistakesTest.command(health, words).orElseThrow();
+                        found -> TwoRegions.command(found, words).isPresent());
+        return TwoRegions.command(health, words).orElseThrow();
     }
 
     /** Returns the table files of the column families whose names contain a text. */

@@ -9,66 +9,18 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.store.DataDirectory;
-import dev.likewise.simulations.chaos.Http;
-import dev.likewise.testkit.LenientSettings;
 import dev.likewise.testkit.Slow;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An operator makes mistakes with two regions, and then runs the commands in the guides and in the nodes' health. */
 @Slow
-class OperatorMistakesTest {
-    private static final Path GUIDE = Path.of("../docs/how-to/operate/backup-restore.md");
-    private static final int TRAFFIC_MAX = 1_000_000;
-
-    private final Http http = new Http();
-    private final LikeClient client = new LikeClient();
-    private final List<NodeProcess> started = new ArrayList<>();
-    private final ExecutorService users = Executors.newSingleThreadExecutor();
-
-    @TempDir
-    Path home;
-
-    private NodeProcess us;
-    private NodeProcess eu;
-    private List<NodeProcess> both;
-    private String production;
-
-    @BeforeEach
-    void start() throws Exception {
-        us = node("us", "us", "us-1");
-        eu = node("eu", "eu", "eu-1");
-        both = List.of(us, eu);
-        both.forEach(node -> node.start(both));
-        both.forEach(NodeProcess::awaitReady);
-        production = status(us, "cluster_id");
-        tap("POST", us, 0, 100);
-        awaitHealthy(100, us, eu);
-    }
-
-    @AfterEach
-    void stop() throws InterruptedException {
-        users.shutdownNow();
-        for (NodeProcess node : started) {
-            node.kill();
-        }
-    }
-
+class OperatorMistakesTest extends TwoRegions {
     @Test
     void restoresOnASpareNodeDoNotAffectProduction() throws Exception {
         backUp(eu, "monday");
@@ -77,20 +29,11 @@ class OperatorMistakesTest {
         shell("likewise erase --user u99 --yes --admin " + us.adminUrl());
         awaitPurge(us, eu);
         JsonNode members = admin(us, "members");
-        AtomicBoolean enough = new AtomicBoolean();
-        Future<Integer> traffic = users.submit(() -> {
-            int user = 0;
-            for (; user < TRAFFIC_MAX && !enough.get(); user++) {
-                assertThat(client.like(both.get(user % 2).url(), "busy", "v" + user))
-                        .isTrue();
-            }
-            return user;
-        });
+        Callable<Long> traffic = startTraffic();
 
         NodeProcess spare = node("spare", "eu", "eu-1");
         followGuide("Test a backup", spare);
         spare.start(both);
-        awaitCount(100, spare);
         awaitHealth(spare, "LikewiseClusterConflict", production, status(spare, "cluster_id"));
         awaitHealth(us, "dialed by another cluster", production, status(spare, "cluster_id"));
         assertThatThrownBy(() -> shell(
@@ -100,8 +43,7 @@ class OperatorMistakesTest {
         assertThatThrownBy(() -> shell("likewise cluster join " + production + " --yes --admin " + spare.adminUrl()))
                 .hasMessageContaining("while a node with its name is running");
 
-        enough.set(true);
-        long likes = traffic.get();
+        long likes = traffic.call();
         spare.kill();
         awaitHealthy(89, us, eu);
         for (NodeProcess node : both) {
@@ -235,7 +177,7 @@ class OperatorMistakesTest {
         us.stop();
         NodeProcess.corruptTable(us.data(), new SplittableRandom(2));
         us.start(both);
-        awaitHealth(us, "No other member has a copy");
+        awaitHealth(us, "No other member has a current copy");
         restoreAsAdvised(us);
         awaitHealth(us, "LikewiseStoreQuarantined");
         awaitCount(99, us);
@@ -302,119 +244,5 @@ class OperatorMistakesTest {
         Path store = node.data()
                 .resolve(new DataFiles(node.data()).oldestUnrecovered().orElseThrow());
         Files.writeString(store.resolve("damaged"), NodeProcess.corruptTable(store, new SplittableRandom(1)));
-    }
-
-    private void restoreAsAdvised(NodeProcess node) throws Exception {
-        String restore = advice(node, " restore " + node.data());
-        node.stop();
-        shell(restore + " --yes");
-        node.start(both);
-    }
-
-    private NodeProcess node(String machine, String region, String name) throws IOException {
-        Path dir = Files.createDirectories(home.resolve(machine));
-        NodeProcess node = new NodeProcess(dir, dir.resolve("data"), region, name, "127.0.0.1");
-        started.add(node);
-        // A previous incarnation is retired after the link timeout.
-        return node.with(
-                LenientSettings.forNode("--tap-age-limit=0ms", "--shards=1", "--chaos=true", "--link-timeout=15s"));
-    }
-
-    private void backUp(NodeProcess node, String name) throws IOException {
-        shell("likewise backup " + name + " --to " + home + " --yes --admin " + node.adminUrl());
-    }
-
-    private void retire(NodeProcess at, NodeProcess node) throws IOException {
-        shell("likewise cluster retire " + status(node, "replica") + " --yes --admin " + at.adminUrl());
-    }
-
-    /** Runs the restore command in a section of the guide. */
-    private void followGuide(String heading, NodeProcess node) throws IOException {
-        String line = Files.readAllLines(GUIDE).stream()
-                .dropWhile(text -> !text.equals("## " + heading))
-                .filter(text -> text.contains("likewise restore "))
-                .findFirst()
-                .orElseThrow();
-        shell(line.substring(line.indexOf("likewise restore "))
-                .replace("$BACKUP", home.resolve("monday").toString())
-                .replaceFirst("--data \\S+", "--data " + node.data()));
-    }
-
-    private String advice(NodeProcess node, String words) {
-        JsonNode health = await().ignoreExceptions()
-                .until(
-                        () -> admin(node, "health"),
-                        found -> command(found, words).isPresent());
-        return command(health, words).orElseThrow();
-    }
-
-    static Optional<String> command(JsonNode health, String words) {
-        return health.findValuesAsText("command").stream()
-                .filter(command -> command.contains(words))
-                .findFirst();
-    }
-
-    /** Runs a command from the node's health, and confirms it. */
-    private void followAdvice(NodeProcess node, String words) throws IOException {
-        shell(advice(node, words) + " --yes");
-    }
-
-    static void shell(String line) throws IOException {
-        Command.run(
-                "sh",
-                "-c",
-                "path=$1 native=$2; likewise() { \"$0\" -XX:TieredStopAtLevel=1 -cp \"$path\" \"-Djava.library.path=$native\" dev.likewise.cli.Main \"$@\"; }; "
-                        + line,
-                System.getProperty("java.home") + "/bin/java",
-                System.getProperty("java.class.path"),
-                System.getProperty("java.library.path"));
-    }
-
-    private JsonNode admin(NodeProcess node, String route) {
-        return await().until(() -> http.get(node.adminUrl() + "/v1/admin/" + route), Optional::isPresent)
-                .orElseThrow();
-    }
-
-    private String status(NodeProcess node, String field) {
-        return admin(node, "status").required(field).asText();
-    }
-
-    private void tap(String method, NodeProcess node, int from, int to) throws InterruptedException {
-        for (int user = from; user < to; user++) {
-            assertThat(client.write(method, node.url() + "/v1/posts/p/likes", "u" + user)
-                            .isAcknowledgment())
-                    .isTrue();
-        }
-    }
-
-    private void awaitHealth(NodeProcess node, String... texts) {
-        await().ignoreExceptions()
-                .untilAsserted(
-                        () -> assertThat(admin(node, "health").toString()).contains(texts));
-    }
-
-    private void awaitCount(long count, NodeProcess... nodes) {
-        for (NodeProcess node : nodes) {
-            await().untilAsserted(
-                            () -> assertThat(client.count(node.url(), "p")).contains(count));
-        }
-    }
-
-    /** Ignores the issues that a busy machine and rejected requests cause. */
-    private void awaitHealthy(long count, NodeProcess... nodes) {
-        awaitCount(count, nodes);
-        for (NodeProcess node : nodes) {
-            await().untilAsserted(() -> assertThat(admin(node, "health").required("issues"))
-                    .allMatch(issue -> issue.path("alert").asText().matches("Likewise(LatencyHigh|ErrorBudgetFast)")));
-        }
-    }
-
-    /** A shard sweeps its tombstones once a minute. */
-    private void awaitPurge(NodeProcess... nodes) {
-        for (NodeProcess node : nodes) {
-            await().atMost(Duration.ofMinutes(3))
-                    .pollInterval(Duration.ofSeconds(1))
-                    .until(() -> admin(node, "status").at("/tombstones/purged").asLong() > 0);
-        }
     }
 }

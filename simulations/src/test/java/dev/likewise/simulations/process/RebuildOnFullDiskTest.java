@@ -129,6 +129,19 @@ class RebuildOnFullDiskTest {
     }
 
     @Test
+    void nodeKeepsItsStoreUntilItHasTheRoomThatItAsksFor() throws Exception {
+        disk.leave(Trees.bytes(eu.data().resolve("db")));
+        damageAndStart();
+
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(health()).contains("has no room to rebuild its store"));
+        assertThat(QuarantinedStore.all(eu.data())).isEmpty();
+        disk.leave(
+                eu.data().toFile().getUsableSpace() + (Long.parseLong(find("Free (\\d+) MiB more", health())) << 20));
+
+        awaitExactCounts();
+    }
+
+    @Test
     void snapshotResumesOnceThereIsRoom() throws Exception {
         http.call("PUT", us.adminUrl() + "/v1/admin/links/" + eu.name(), "{\"delay_ms\":300}");
         damageAndStart();

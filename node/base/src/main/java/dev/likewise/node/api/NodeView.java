@@ -11,7 +11,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.telemetry.Health;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
@@ -68,7 +68,7 @@ public interface NodeView extends ServerView {
     Stability stability();
 
     /** Returns the problems with this node's membership that may need an operator. */
-    Standing standing();
+    MembershipStatus membershipStatus();
 
     @Override
     default SortedMap<String, String> applied(Subject post, Reads read) {

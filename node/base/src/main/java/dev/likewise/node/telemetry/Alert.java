@@ -62,7 +62,7 @@ public enum Alert {
     CLUSTER_CONFLICT(
             CRITICAL,
             ofMinutes(1),
-            "{} cannot replicate with another cluster, or a diverged part of its own",
+            "{} cannot replicate with another cluster, a copy, or a diverged part of its own",
             AT_RISK,
             "Each side has likes that the other lacks, so keep the disks of both.",
             "Separate the two, or let one side join the other."),

@@ -23,7 +23,7 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.telemetry.Health;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.replica.Now;
@@ -337,8 +337,8 @@ public final class MemoryNode implements Siblings, NodeView {
     }
 
     @Override
-    public Standing standing() {
-        return Standing.GOOD;
+    public MembershipStatus membershipStatus() {
+        return MembershipStatus.GOOD;
     }
 
     @Override

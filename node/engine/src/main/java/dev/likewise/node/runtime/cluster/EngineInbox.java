@@ -9,13 +9,18 @@ import dev.likewise.node.runtime.peer.LinkLog;
 import dev.likewise.node.runtime.peer.ShardInbox;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.LinkDriver.Successor;
+import dev.likewise.replication.link.MembershipStatus.Obstacle;
 import dev.likewise.replication.replica.Input;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Passes what arrives from peers to the engine, on the event loop of the links. */
 final class EngineInbox implements ShardInbox {
+    private static final Logger LOG = LoggerFactory.getLogger(EngineInbox.class);
+
     private final Engine engine;
     private final ActiveStore store;
     private final FileVerifier verifier;
@@ -60,6 +65,28 @@ final class EngineInbox implements ShardInbox {
     @Override
     public boolean isIntactSince(long ticks) {
         return store.damage().isEmpty() && verifier.isIntactSince(ticks);
+    }
+
+    @Override
+    public boolean hasRoomForRebuild() {
+        return store.bytesMissingForRebuild() == 0;
+    }
+
+    @Override
+    public void obstacleChanged(Obstacle obstacle) {
+        String reason = switch (obstacle) {
+            case COPY -> "this node runs on a copy of a member's store";
+            case OTHER_CLUSTER -> "this node has founded a cluster, but its peers are in another";
+            case NAME_TAKEN -> "another node with this node's name is running";
+            // These have a phase or a fault of their own.
+            case NONE, NO_DONOR, RETIRED, DAMAGED -> "";
+        };
+        if (reason.isEmpty()) {
+            engine.lifecycle().clear(Fault.CONFLICT);
+        } else {
+            LOG.error("Not serving: {}; see 'likewise status'", reason);
+            engine.lifecycle().raise(Fault.CONFLICT, reason);
+        }
     }
 
     @Override

@@ -210,7 +210,7 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
         for (PeerStatus peer : links.status()) {
             boolean belongsToMember = members.active().stream()
                     .anyMatch(member -> members.get(member).gossip().contains(peer.address()));
-            boolean isConflict = links.standing().conflicts().stream()
+            boolean isConflict = links.membershipStatus().conflicts().stream()
                     .anyMatch(conflict -> conflict.address().equals(peer.address()));
             if (peer.isIdentified() || belongsToMember || isConflict) {
                 continue;

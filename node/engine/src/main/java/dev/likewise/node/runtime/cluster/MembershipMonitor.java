@@ -1,7 +1,6 @@
 package dev.likewise.node.runtime.cluster;
 
 import dev.likewise.crdt.MemberTable;
-import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.runtime.disk.ActiveStore;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.Lifecycle;
@@ -14,6 +13,7 @@ import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.replication.link.MembershipStatus.Conflict;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -25,31 +25,31 @@ public record MembershipMonitor(Engine engine, ActiveStore store, Replicator rep
         out.gauge("likewise_members", "Cluster members known to this node, by state.")
                 .is(members.active().size(), "state", "active")
                 .is(members.retired().size(), "state", "retired");
-        out.gauge("likewise_cluster_conflicts", "Peers that are in another cluster, or in a diverged part of this one.")
-                .is(replicator.links().standing().conflicts().stream()
-                        .filter(conflict -> conflict.concerns(members.cluster()))
+        out.gauge(
+                        "likewise_cluster_conflicts",
+                        "Peers in another cluster, on a copied store, or in a diverged part of this cluster.")
+                .is(replicator.links().membershipStatus().conflicts().stream()
+                        .filter(Conflict::isSerious)
                         .count());
     }
 
     @Override
     public void checkHealth(HealthCheck check) {
         Path data = store.home().files().dir().toAbsolutePath().normalize();
-        StandingChecks standing = new StandingChecks(
-                check.machine(), data, engine.members(), replicator.links().standing());
-        standing.conflicts().forEach(check::raise);
+        MembershipChecks membership = new MembershipChecks(
+                check.machine(),
+                data,
+                engine.members(),
+                replicator.links().membershipStatus(),
+                store.bytesMissingForRebuild());
+        membership.conflicts().forEach(check::raise);
         Lifecycle.Status status = engine.lifecycle().status();
         store.damage()
                 .map(found -> Replicator.DAMAGED + found)
                 .or(status::reason)
                 .or(engine::notReady)
-                .map(reason -> standing.obstacle(reason).orElseGet(() -> notWritable(check, status, reason)))
+                .map(reason -> membership.obstacle(reason).orElseGet(() -> notWritable(check, status, reason)))
                 .ifPresent(check::raise);
-        // This is no issue here, because only the reports of all nodes show whether the other member is running.
-        for (ReplicaId other : replicator.replicasWithSameName()) {
-            check.warn("the member " + other + " has the same region and name as this node. If its disk is lost, run"
-                    + " 'likewise cluster retire " + other + "'. If both nodes are running, stop one once no peer is"
-                    + " behind it, retire it, and start it with another name and an empty directory");
-        }
     }
 
     /** Only some causes leave the store intact, and only some end by themselves. */
@@ -76,7 +76,7 @@ public record MembershipMonitor(Engine engine, ActiveStore store, Replicator rep
         String resumes = "Fix the cause that the node reports. It then resumes automatically.";
         return switch (fault) {
             case DAMAGED -> Alert.STORE_DAMAGED.issue(List.of(node), reason, List.of(check.diskErrorStep()), node);
-            case REBOOTSTRAPPING -> issue(check, reason, peersStep(check));
+            case REBOOTSTRAPPING, CONFLICT -> issue(check, reason, peersStep(check));
             case BROKEN -> issue(check, reason, peersStep(check)).withAdvice(Alert.WORKER_STOPPED.advice());
             case DISK_GONE ->
                 Alert.dataDirectoryGone(

@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.cluster;
 
 import dev.likewise.common.HostPort;
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ServerView;
 import dev.likewise.node.config.NodeConfig;
@@ -26,7 +27,6 @@ import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.StepOutcome;
 import dev.likewise.replication.wire.Build;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +60,6 @@ public final class Replicator implements EngineListener, AutoCloseable {
     private final SiblingLinks siblings;
     private final SiblingIdempotencyRecords idempotencyRecords;
     private final CompletableFuture<Successor> retirement = new CompletableFuture<>();
-    private volatile boolean retiringPreviousIncarnations;
 
     /** Opens no socket yet. The engine must not have started, and must then have this object as a listener. */
     public Replicator(
@@ -78,7 +77,6 @@ public final class Replicator implements EngineListener, AutoCloseable {
         idempotencyRecords = new SiblingIdempotencyRecords(files, engine, engine.clock(), links::onLoop, supervisor);
 
         siblings = new SiblingLinks(config.siblings(), config.placement().shards(), links, idempotencyRecords, engine);
-        retiringPreviousIncarnations = files.mayHavePreviousIncarnations();
         lifecycle = engine.lifecycle();
         store.whyJoining().ifPresent(reason -> lifecycle.require(Phase.JOINING, reason));
         lifecycle.require(Phase.CATCHING_UP, "catching up with the other nodes of this region");
@@ -145,30 +143,13 @@ public final class Replicator implements EngineListener, AutoCloseable {
                         List.of(url),
                         false,
                         config.settings().node().cell()),
-                engine.members(),
+                MemberTable.merge(engine.members(), store.membersAtStart()),
                 engine::views,
                 new SplittableRandom(),
                 driver,
                 siblings.region());
-        if (retiringPreviousIncarnations) {
-            gossip.retirePreviousIncarnations(this::previousIncarnationsRetired);
-        }
         store.damage().ifPresent(found -> gossip.storeDamaged(engine.clock().now(), DAMAGED + found));
         return gossip;
-    }
-
-    private void previousIncarnationsRetired() {
-        retiringPreviousIncarnations = false;
-        try {
-            store.home().files().markPreviousIncarnationsRetired();
-        } catch (UncheckedIOException e) {
-            LOG.warn("Disk error; previous incarnations will be checked again at the next start", e);
-        }
-    }
-
-    /** The other members with this node's name, unless this node may still retire them. */
-    List<ReplicaId> replicasWithSameName() {
-        return retiringPreviousIncarnations ? List.of() : engine.members().otherIncarnations(engine.self());
     }
 
     public PeerLinks links() {

@@ -1,5 +1,6 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.engine.EngineListener;
 import dev.likewise.node.runtime.engine.EngineStore;
@@ -12,11 +13,13 @@ import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Supervisor;
+import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +40,7 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
     private final CompletableFuture<String> damage = new CompletableFuture<>();
     private volatile RocksNodeStore current;
     private volatile StartMode startMode;
+    private MemberTable membersAtStart;
 
     private ActiveStore(NodeConfig config, Supervisor supervisor) {
         this.home = new DataHome(config);
@@ -49,7 +53,28 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
         ActiveStore store = new ActiveStore(config, supervisor);
         store.adopt(store.home.open(unusable));
         store.startMode = store.home.startMode();
+        try {
+            store.beginRun();
+        } catch (RuntimeException e) {
+            store.current.close();
+            throw e instanceof StoreException && store.damage.isDone()
+                    ? new StoreDamagedException(store.damage.join(), e)
+                    : e;
+        }
         return store;
+    }
+
+    /** Comes before any other write, so that a start which fails cannot make an old copy look recent. */
+    private void beginRun() {
+        membersAtStart = Gossip.withNewRun(current, current.identity().replica(), new SecureRandom().nextLong());
+        if (!damage.isDone()) {
+            current.saveMembers(membersAtStart);
+        }
+    }
+
+    /** Returns the member table with which this run has begun. A damaged store has not saved it. */
+    public MemberTable membersAtStart() {
+        return membersAtStart;
     }
 
     private void adopt(RocksNodeStore opened) {

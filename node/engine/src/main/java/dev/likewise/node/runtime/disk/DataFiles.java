@@ -30,8 +30,6 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code joining}: the node is empty and has not completed its initial sync
- *   <li>{@code previous-incarnations}: the node started with an empty directory and has not yet retired its previous
- *       incarnations
  *   <li>{@code idempotency-from}: see {@link SiblingIdempotencyRecords}
  *   <li>{@code rebootstrapping}: see {@link Rebootstrap}
  *   <li>{@code damaged}: describes the damage to the store, and moves into quarantine with it
@@ -51,7 +49,6 @@ public final class DataFiles {
     static final String DAMAGED = "damaged";
     static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
     private static final String JOINING = "joining";
-    static final String PREVIOUS_INCARNATIONS = "previous-incarnations";
     private static final String BACKED_UP = "backed-up";
     private static final String RESTORING = "restoring";
     static final String DOWNLOAD = "restoring.download";
@@ -124,8 +121,7 @@ public final class DataFiles {
 
     /** Deletes the markers that describe a store which has been replaced. */
     void forgetStore() {
-        List.of(DAMAGED, JOINING, PREVIOUS_INCARNATIONS, Rebootstrap.FILE, "scrubbed")
-                .forEach(this::delete);
+        List.of(DAMAGED, JOINING, Rebootstrap.FILE, "scrubbed").forEach(this::delete);
     }
 
     /** Returns the names of the quarantined stores that were damaged. */
@@ -186,21 +182,6 @@ public final class DataFiles {
 
     public void markJoined() {
         delete(JOINING);
-    }
-
-    void markStartedEmpty() {
-        write(
-                PREVIOUS_INCARNATIONS,
-                List.of("This node started empty and has not yet retired its previous incarnations."));
-    }
-
-    /** Returns whether the node started with an empty directory and has not yet retired its previous incarnations. */
-    public boolean mayHavePreviousIncarnations() {
-        return exists(PREVIOUS_INCARNATIONS);
-    }
-
-    public void markPreviousIncarnationsRetired() {
-        delete(PREVIOUS_INCARNATIONS);
     }
 
     /**

@@ -16,12 +16,12 @@ import dev.likewise.node.runtime.store.StoreRejectedException;
 import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.replica.Replica.StartMode;
+import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>An empty node keeps the file {@code joining} until its initial sync is complete, so that it resumes joining after
  * a restart. Only {@link #found} starts a cluster.
  *
- * <p>If the store is too damaged to open, the node runs on an empty <i>stand-in</i> with the same identity and members,
- * so that it can report the damage and find a member to rebuild from (ADR 0056).
+ * <p>If the store is too damaged to open, the node runs on an empty <i>stand-in</i> with the same identity, members
+ * and purged vectors, so that it can report the damage and find a member to rebuild from (ADR 0056).
  */
 public final class DataHome {
     private static final Logger LOG = LoggerFactory.getLogger(DataHome.class);
@@ -245,8 +245,12 @@ public final class DataHome {
     private RocksNodeStore openStandIn(String damage) throws IOException {
         // The files of a running node change, which can look like damage.
         requireUnused(config.data());
-        RocksNodeStore.create(standIn(), identityOfDamagedStore(damage), DataDirectory.members(config.data()), options)
-                .close();
+        StoreIdentity identity = identityOfDamagedStore(damage);
+        List<ShardState> states = DataDirectory.shardStates(config.data());
+        try (RocksNodeStore empty =
+                RocksNodeStore.create(standIn(), identity, DataDirectory.members(config.data()), options)) {
+            empty.initialize(states.stream().map(ShardState::withoutData).toList());
+        }
         onStandIn = true;
         return RocksNodeStore.openDamaged(standIn(), options, damage);
     }
@@ -306,7 +310,6 @@ public final class DataHome {
         PrivateFiles.createDirectories(config.data());
         // Mark before creating the store, so that after a crash in between the node does not assume it has all data.
         files.markJoining();
-        files.markStartedEmpty();
         ReplicaId self = Rebootstrap.newReplica(config.region(), config.name());
         return RocksNodeStore.create(
                         config.data(), new StoreIdentity(config.cluster(), config.placement(), self), options)
@@ -320,11 +323,7 @@ public final class DataHome {
 
     /** Does not found a cluster in a non-empty directory, which may hold part of a node that was moved here. */
     private void requireEmpty() throws IOException {
-        // An unfinished start has written 'joining' first. Without it, any other marker is that of a lost store.
-        Set<String> leftovers = new HashSet<>(DataFiles.withCopies("joining", "db.new", "lost+found"));
-        if (files.isJoining()) {
-            leftovers.addAll(DataFiles.withCopies(DataFiles.PREVIOUS_INCARNATIONS));
-        }
+        Set<String> leftovers = DataFiles.withCopies("joining", "db.new", "lost+found");
         List<String> others =
                 Files.isDirectory(config.data()) ? Trees.unknownEntries(config.data(), leftovers) : List.of();
         if (!others.isEmpty()) {

@@ -122,6 +122,12 @@ final class Rebootstrap {
             if (!RocksNodeStore.exists(files.dir())) {
                 createEmptyStore(old, inProgress(files).orElseThrow(), intent.get());
             }
+            if (modeOf(intent.get()) == Successor.Mode.REBUILD) {
+                Path quarantined = files.quarantineDir(inProgress(files).orElseThrow());
+                try (RocksNodeStore empty = RocksNodeStore.open(files.dir(), options)) {
+                    Successor.inheritPurges(empty, DataDirectory.shardStates(quarantined));
+                }
+            }
             files.delete(FILE);
         }
     }
@@ -160,15 +166,11 @@ final class Rebootstrap {
     private void createEmptyStore(ReplicaId old, String quarantined, List<String> intent) {
         StoreIdentity identity = DataDirectory.identity(files.quarantineDir(quarantined));
         ReplicaId next = successor(old);
-        MemberTable members = membersOf(intent);
-        if (!DataDirectory.members(files.quarantineDir(quarantined)).cluster().equals(members.cluster())) {
-            files.markStartedEmpty();
-        }
         files.markJoining();
         files.delete(DataFiles.DAMAGED);
         files.markUnrecovered(quarantined);
         StoreIdentity renewed = new StoreIdentity(identity.cluster(), identity.placement(), next);
-        RocksNodeStore.create(files.dir(), renewed, members, options).close();
+        RocksNodeStore.create(files.dir(), renewed, membersOf(intent), options).close();
         LOG.warn(
                 "{} continues as {}; its data is quarantined in {} and will be kept",
                 old,

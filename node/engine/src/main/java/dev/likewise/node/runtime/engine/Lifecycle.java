@@ -48,6 +48,8 @@ public final class Lifecycle {
         DISK_GONE,
         DISK_FULL,
         STORE_FAILED,
+        /** Also stops reads. The node is a copy, or belongs in another cluster, so its data is outdated. */
+        CONFLICT,
         CLOCK_WRONG,
         /** Also stops reads. It is reported only once the node has its data, because no remedy works before that. */
         MISSED_CUTOVER
@@ -157,6 +159,7 @@ public final class Lifecycle {
     private void publish() {
         Optional<String> unreadable = Optional.ofNullable(faults.get(Fault.MISSED_CUTOVER))
                 .filter(any -> !phase.isBefore(Phase.CATCHING_UP))
+                .or(() -> Optional.ofNullable(faults.get(Fault.CONFLICT)))
                 .or(() -> pending.values().stream().map(Work::reason).findFirst());
         Optional<Fault> fault = faults.keySet().stream()
                 .filter(each -> each != Fault.MISSED_CUTOVER || !phase.isBefore(Phase.CATCHING_UP))

@@ -149,6 +149,11 @@ final class LinkTable implements LinkDriver {
     }
 
     @Override
+    public boolean hasRoomForRebuild() {
+        return inbox.hasRoomForRebuild();
+    }
+
+    @Override
     public void replaceWith(Successor successor) {
         inbox.replaceWith(successor);
     }

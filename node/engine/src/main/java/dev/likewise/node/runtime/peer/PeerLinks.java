@@ -17,7 +17,8 @@ import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkStatus;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.link.Refusal;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
@@ -80,7 +81,7 @@ public final class PeerLinks implements Retirements, Monitored {
 
     private volatile Map<ReplicaId, String> healthOfPeers = Map.of();
     private volatile Stability stability;
-    private volatile Standing standing = Standing.GOOD;
+    private volatile MembershipStatus membership = MembershipStatus.GOOD;
     private volatile long droppedFrames;
     /** Released once this node's clock has been compared with those of all reachable peers. */
     private final CountDownLatch clockCompared = new CountDownLatch(1);
@@ -220,11 +221,19 @@ public final class PeerLinks implements Retirements, Monitored {
         status = board.map(gossip.status(), now.ticks());
         healthOfPeers = gossip.healthOfPeers();
         stability = gossip.stability();
-        standing = gossip.standing();
+        updateStanding();
         checkClock();
         droppedFrames = table.droppedFrames();
         if (status.stream().allMatch(PeerLinks::isCompared)) {
             clockCompared.countDown();
+        }
+    }
+
+    private void updateStanding() {
+        MembershipStatus before = membership;
+        membership = gossip.membershipStatus();
+        if (membership.obstacle() != before.obstacle()) {
+            inbox.obstacleChanged(membership.obstacle());
         }
     }
 
@@ -289,12 +298,7 @@ public final class PeerLinks implements Retirements, Monitored {
     @Override
     public CompletableFuture<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun) {
         return command(response -> {
-            ReplicaId donor = gossip.donorIn(cluster, force);
-            // The response comes first, because the node is about to restart its servers.
-            response.complete(donor);
-            if (!dryRun) {
-                gossip.join(clock.get(), donor);
-            }
+            response.complete(gossip.join(clock.get(), cluster, force, dryRun));
         });
     }
 
@@ -304,8 +308,10 @@ public final class PeerLinks implements Retirements, Monitored {
         boolean taken = onLoop(() -> {
             try {
                 command.accept(response);
-            } catch (IllegalStateException rejected) {
-                response.completeExceptionally(new ServiceException(ErrorCode.CONFLICT, rejected.getMessage()));
+            } catch (Refusal refusal) {
+                String message =
+                        Refusals.explain(refusal, node.self(), gossip.members().cluster(), gossip.membershipStatus());
+                response.completeExceptionally(new ServiceException(ErrorCode.CONFLICT, message));
             }
         });
         if (!taken) {
@@ -340,7 +346,7 @@ public final class PeerLinks implements Retirements, Monitored {
     public void storeDamaged(String reason) {
         onLoop(() -> {
             gossip.storeDamaged(clock.get(), reason);
-            standing = gossip.standing();
+            updateStanding();
         });
     }
 
@@ -384,9 +390,9 @@ public final class PeerLinks implements Retirements, Monitored {
         return stability.with(node.members().get(), node.views().get());
     }
 
-    /** See {@link Gossip#standing}; as of at most four ticks ago. */
-    public Standing standing() {
-        return standing;
+    /** See {@link Gossip#membershipStatus}; as of at most four ticks ago. */
+    public MembershipStatus membershipStatus() {
+        return membership;
     }
 
     /** Frames dropped since the start because peers did not read; not those that faults dropped. */

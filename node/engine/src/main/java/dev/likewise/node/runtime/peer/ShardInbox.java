@@ -4,6 +4,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.LinkDriver.Successor;
+import dev.likewise.replication.link.MembershipStatus.Obstacle;
 import dev.likewise.replication.replica.Input;
 import java.util.Optional;
 
@@ -28,6 +29,14 @@ public interface ShardInbox {
     default boolean isIntactSince(long ticks) {
         return false;
     }
+
+    /** See {@link LinkDriver#hasRoomForRebuild}. */
+    default boolean hasRoomForRebuild() {
+        return true;
+    }
+
+    /** Called when what keeps this node from being a full member changes. Must not block. */
+    default void obstacleChanged(Obstacle obstacle) {}
 
     /** See {@link LinkDriver#replaceWith}. Must not block. */
     default void replaceWith(Successor successor) {}

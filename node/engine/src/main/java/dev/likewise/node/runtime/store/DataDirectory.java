@@ -9,6 +9,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.runtime.store.Tables.OpenMode;
+import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoreException;
 import java.io.File;
 import java.io.IOException;
@@ -26,10 +27,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -230,7 +233,7 @@ public final class DataDirectory {
      * @throws StoreException if the store cannot be read; if the store is in use, a retry may succeed
      */
     public static StoreIdentity identity(Path dir) {
-        byte[] row = new DataDirectory(dir).metadata(Keys.IDENTITY);
+        byte[] row = new DataDirectory(dir).metadata().get(Keys.IDENTITY);
         return Family.META.decode(Keys.IDENTITY, () -> StoreIdentity.of(row));
     }
 
@@ -244,7 +247,7 @@ public final class DataDirectory {
         DataDirectory directory = new DataDirectory(dir);
         try {
             if (directory.holdsStore()) {
-                directory.metadata(Keys.FORMAT);
+                directory.metadata();
             }
         } catch (StoreRejectedException e) {
             throw e;
@@ -255,7 +258,23 @@ public final class DataDirectory {
 
     /** Like {@link #identity}, for the member table. */
     public static MemberTable members(Path dir) {
-        return decodeMembers(new DataDirectory(dir).metadata(Keys.MEMBER_TABLE));
+        return decodeMembers(new DataDirectory(dir).metadata().get(Keys.MEMBER_TABLE));
+    }
+
+    /** Like {@link #identity}, for the latest readable state of each shard, by number. The store must not be open. */
+    public static List<ShardState> shardStates(Path dir) {
+        DataDirectory directory = new DataDirectory(dir);
+        SortedMap<byte[], byte[]> rows = directory.metadata();
+        try {
+            MetadataCopy.rollForward(directory.db(), rows);
+        } catch (IOException e) {
+            throw directory.unreadable(e);
+        }
+        ReplicaTable replicas = new ReplicaTable();
+        rows.subMap(Keys.REPLICAS, Keys.after(Keys.REPLICAS)).forEach(replicas::load);
+        return IntStream.range(0, identity(dir).placement().shards())
+                .mapToObj(shard -> RocksShardReader.readState(shard, replicas, (family, key) -> rows.get(key)))
+                .toList();
     }
 
     static MemberTable decodeMembers(byte[] row) {
@@ -264,18 +283,29 @@ public final class DataDirectory {
                 : Family.META.decode(Keys.MEMBER_TABLE, () -> Canonical.MEMBER_TABLE.decode(row));
     }
 
-    private byte[] metadata(byte[] key) {
+    /** Returns the rows of {@code meta}, as of the last checkpoint or change of the members. */
+    private SortedMap<byte[], byte[]> metadata() {
         Optional<SortedMap<byte[], byte[]>> copy = MetadataCopy.read(db());
         if (copy.isPresent()) {
             requireFormat(copy.get().get(Keys.FORMAT));
-            return copy.get().get(key);
+            return copy.get();
         }
         try (Tables tables = openReadOnly(StoreSettings.DEFAULT)) {
-            return tables.get(Family.META, key);
+            SortedMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+            try (Tables.Cursor row =
+                    tables.cursor(Family.META, new RowCursor.Range(new byte[0], new byte[] {-1}, false), true)) {
+                for (row.seek(new byte[0]); row.key() != null; row.next()) {
+                    rows.put(row.key(), row.value());
+                }
+            }
+            return rows;
         } catch (IOException e) {
-            throw new StoreException(
-                    "cannot read the store in " + dir + " (" + e.getMessage() + "): check the disk", e);
+            throw unreadable(e);
         }
+    }
+
+    private StoreException unreadable(IOException e) {
+        return new StoreException("cannot read the store in " + dir + " (" + e.getMessage() + "): check the disk", e);
     }
 
     private String openFailureMessage(IOException e, StoreSettings options) {

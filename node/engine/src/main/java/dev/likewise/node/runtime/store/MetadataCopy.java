@@ -70,6 +70,22 @@ final class MetadataCopy {
         return Optional.of(rows);
     }
 
+    /**
+     * Applies the readable records of the write-ahead log to the rows of a store that is not open.
+     *
+     * @param rows as of the checkpoint that they name
+     */
+    static void rollForward(Path dir, SortedMap<byte[], byte[]> rows) throws IOException {
+        long salt = Values.number(rows.get(Keys.SALT));
+        WalReader.read(dir, salt, Values.number(rows.get(Keys.CHECKPOINT)), (record, changes, afterGap) -> {
+            for (int at = 0; at < changes.length && !afterGap; at = Change.end(changes, at)) {
+                if (Change.family(changes, at) == Family.META && Change.operation(changes, at) == Change.PUT) {
+                    rows.put(Change.key(changes, at), Change.value(changes, at));
+                }
+            }
+        });
+    }
+
     private static int checksum(byte[] bytes, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);

@@ -46,11 +46,15 @@ final class ReplicaTable {
     static ReplicaTable read(Database database) {
         ReplicaTable replicas = new ReplicaTable();
         database.scan(Family.META, Keys.REPLICAS, Keys.after(Keys.REPLICAS), false, (key, value) -> {
-            ReplicaId id = Family.META.decode(key, () -> ReplicaId.parseEntry(new ByteReader(value).text()));
-            replicas.load(Keys.lastNumber(key), id);
+            replicas.load(key, value);
             return true;
         });
         return replicas;
+    }
+
+    /** Adds the entry in a row. */
+    void load(byte[] key, byte[] value) {
+        load(Keys.lastNumber(key), Family.META.decode(key, () -> ReplicaId.parseEntry(new ByteReader(value).text())));
     }
 
     /** Adds a stored entry. Call this before any number is assigned. */

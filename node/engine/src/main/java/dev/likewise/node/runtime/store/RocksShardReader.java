@@ -77,6 +77,10 @@ final class RocksShardReader implements ShardReader {
     }
 
     private ShardState readState(BiFunction<Family, byte[], byte[]> rows) {
+        return readState(shard, replicas, rows);
+    }
+
+    static ShardState readState(int shard, ReplicaTable replicas, BiFunction<Family, byte[], byte[]> rows) {
         byte[] key = Keys.shardState(Keys.buffer(), shard).toBytes();
         byte[] value = rows.apply(Family.META, key);
         return value == null

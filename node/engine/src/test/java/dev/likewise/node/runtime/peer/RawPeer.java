@@ -34,7 +34,7 @@ final class RawPeer implements AutoCloseable {
                         .setShards(TestNode.PLACEMENT.shards())
                         .setSpread(TestNode.PLACEMENT.spread())
                         .setReplica(replica)
-                        .setReport(ReportFrame.newBuilder().setNumber(1)))
+                        .setReport(ReportFrame.newBuilder().setNumber(1).setClusterId(TestNode.CLUSTER.value())))
                 .build());
         return this;
     }

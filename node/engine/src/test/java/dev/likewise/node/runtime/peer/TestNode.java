@@ -1,11 +1,13 @@
 package dev.likewise.node.runtime.peer;
 
 import dev.likewise.common.HostPort;
+import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.NodeView.PeerStatus;
@@ -45,6 +47,7 @@ import java.util.stream.LongStream;
 /** One node's links over real sockets, without the rest of a node. It has one shard and records all its inputs. */
 final class TestNode implements AutoCloseable, ShardInbox {
     static final ShardPlacement PLACEMENT = new ShardPlacement(1, 1);
+    static final ClusterId CLUSTER = new ClusterId(7);
     static final int FRAME_BYTES_MAX = 1 << 20;
     static final int WRITE_BYTES_MAX = 4 << 20;
 
@@ -82,7 +85,9 @@ final class TestNode implements AutoCloseable, ShardInbox {
     private TestNode(ReplicaId self, GossipSettings gossip, PeerSettings settings) {
         this.self = self;
         logEndsAt(0);
-        MemberTable members = MemberTable.EMPTY.with(self, ClusterMember.UNKNOWN);
+        MemberTable members = MemberTable.EMPTY
+                .with(CLUSTER)
+                .withRuns(self, RunHistory.NONE.then(System.nanoTime(), HybridTimestamp.ZERO));
         this.links = new PeerLinks(
                 settings, new LocalNode(self, () -> members, () -> views), this::now, this, new Supervisor());
         PeerLinks.GossipFactory protocol = (bound, driver) -> new Gossip(

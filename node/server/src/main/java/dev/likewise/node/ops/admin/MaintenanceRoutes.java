@@ -72,7 +72,8 @@ public record MaintenanceRoutes(NodeView view, Retirements retirements, Backups 
                     "a node cannot retire itself: send the request to another node, which can confirm the retirement");
         }
         // A retired node must be able to stop waiting for a lost member.
-        if (view.members().isRetired(view.self()) && !view.standing().awaited().contains(replica)) {
+        if (view.members().isRetired(view.self())
+                && !view.membershipStatus().awaited().contains(replica)) {
             throw retireElsewhere(
                     "this node is retired itself, so no peer would learn of the retirement: send the request to another node");
         }

@@ -14,7 +14,7 @@ import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.Notice;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +36,7 @@ final class ClusterChecks {
     private final ReplicaId self;
     private final MemberTable members;
     private final List<PeerStatus> peers;
-    private final Standing standing;
+    private final MembershipStatus membership;
     private final Map<ReplicaId, HealthReport> reports;
     private final Map<ReplicaId, Machine> machines;
     private final Machine localMachine;
@@ -50,13 +50,13 @@ final class ClusterChecks {
             ReplicaId self,
             MemberTable members,
             List<PeerStatus> peers,
-            Standing standing,
+            MembershipStatus membership,
             Map<ReplicaId, HealthReport> reports,
             Map<ReplicaId, Machine> machines) {
         this.self = self;
         this.members = members;
         this.peers = peers;
-        this.standing = standing;
+        this.membership = membership;
         this.reports = new TreeMap<>(reports);
         this.machines = machines;
         this.localMachine = reports.get(self).machine();
@@ -64,7 +64,7 @@ final class ClusterChecks {
 
     Health evaluate() {
         reports.values().forEach(report -> issues.addAll(report.issues()));
-        standing.damaged().forEach(this::reportDamaged);
+        membership.damaged().forEach(this::reportDamaged);
         members.active().stream()
                 .filter(member -> !isAlive(member) && !respondsWithoutLink(member))
                 .collect(Collectors.groupingBy(ReplicaId::region, TreeMap::new, Collectors.toList()))
@@ -155,9 +155,9 @@ final class ClusterChecks {
 
     /** A damaged node has no links, but still exchanges Hellos. */
     private boolean respondsWithoutLink(ReplicaId member) {
-        return standing.damaged().contains(member)
-                || (standing.obstacle() == Standing.Obstacle.DAMAGED
-                        && !standing.awaited().contains(member));
+        return membership.damaged().contains(member)
+                || (membership.obstacle() == MembershipStatus.Obstacle.DAMAGED
+                        && !membership.awaited().contains(member));
     }
 
     private void reportDamaged(ReplicaId member) {

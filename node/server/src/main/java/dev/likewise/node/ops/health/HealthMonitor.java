@@ -244,7 +244,8 @@ public final class HealthMonitor implements AutoCloseable {
                 new HealthReport(own.machine(), links.linked(), own.issues(), own.serving(), own.settings()));
         Map<ReplicaId, Machine> known = new HashMap<>(machines);
         reports.forEach((replica, report) -> known.put(replica, report.machine()));
-        return new ClusterChecks(engine.self(), engine.members(), peers, links.standing(), reports, known).evaluate();
+        return new ClusterChecks(engine.self(), engine.members(), peers, links.membershipStatus(), reports, known)
+                .evaluate();
     }
 
     @Override

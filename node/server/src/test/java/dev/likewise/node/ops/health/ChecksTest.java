@@ -21,7 +21,7 @@ import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.MetricSamples;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.work.Supervisor;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -140,7 +140,7 @@ class ChecksTest {
     private static Health evaluate(MemberTable members, Map<ReplicaId, HealthReport> reports) {
         Map<ReplicaId, Machine> machines = new HashMap<>();
         members.active().forEach(member -> machines.put(member, machine(member)));
-        return new ClusterChecks(US, members, List.of(), Standing.GOOD, reports, machines).evaluate();
+        return new ClusterChecks(US, members, List.of(), MembershipStatus.GOOD, reports, machines).evaluate();
     }
 
     @Test
@@ -175,9 +175,10 @@ class ChecksTest {
 
     @Test
     void damagedPeerIsNotReportedAsUnreachable() {
-        Standing standing = new Standing(Standing.Obstacle.NONE, List.of(), List.of(), List.of(), List.of(EU));
+        MembershipStatus membership =
+                new MembershipStatus(MembershipStatus.Obstacle.NONE, List.of(), List.of(), List.of(), List.of(EU));
         Health health = new ClusterChecks(
-                        US, members(US, EU), List.of(), standing, Map.of(US, report(US, List.of())), Map.of())
+                        US, members(US, EU), List.of(), membership, Map.of(US, report(US, List.of())), Map.of())
                 .evaluate();
 
         assertThat(health.headline()).isEqualTo("eu/eu-1 has a damaged store");
@@ -186,8 +187,9 @@ class ChecksTest {
 
     @Test
     void damagedNodeWithADonorIsNotAdvisedToAcceptALoss() {
-        Standing standing = new Standing(Standing.Obstacle.DAMAGED, List.of(US_2), List.of(), List.of(EU), List.of());
-        HealthIssue issue = TestIssues.obstacle(machine(US), CONFIG.data(), members(US, US_2, EU), standing);
+        MembershipStatus membership = new MembershipStatus(
+                MembershipStatus.Obstacle.DAMAGED, List.of(US_2), List.of(), List.of(EU), List.of());
+        HealthIssue issue = TestIssues.obstacle(machine(US), CONFIG.data(), members(US, US_2, EU), membership);
 
         assertThat(issue.advice()).contains("rebuilds itself from eu/eu-1");
         assertThat(issue.steps()).isEmpty();

@@ -7,7 +7,7 @@ import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.Machine;
-import dev.likewise.replication.link.Standing;
+import dev.likewise.replication.link.MembershipStatus;
 import java.nio.file.Path;
 
 /** Creates the issues of a node that is not accepting writes, without starting it. */
@@ -26,8 +26,8 @@ public final class TestIssues {
         return MembershipMonitor.notWritable(check, lifecycle.status(), "any message");
     }
 
-    public static HealthIssue obstacle(Machine machine, Path data, MemberTable members, Standing standing) {
-        return new StandingChecks(machine, data, members, standing)
+    public static HealthIssue obstacle(Machine machine, Path data, MemberTable members, MembershipStatus membership) {
+        return new MembershipChecks(machine, data, members, membership, 0)
                 .obstacle("000012.sst")
                 .orElseThrow();
     }

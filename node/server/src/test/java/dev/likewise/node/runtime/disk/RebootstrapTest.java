@@ -14,7 +14,6 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.store.Tampering;
-import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -113,8 +112,9 @@ class RebootstrapTest {
     void wildcardAddressIsKept() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             cluster.bootstrap("us");
-            ReplicaId old = rollBack(cluster, cluster.bootstrap("eu"));
-            int port = FreePorts.next();
+            Node eu = cluster.bootstrap("eu");
+            int port = eu.gossipAddress().getPort();
+            ReplicaId old = rollBack(cluster, eu);
             Node again =
                     cluster.start(cluster.config("eu").with("insecure", "true").with("gossip", "0.0.0.0:" + port));
 
@@ -124,9 +124,8 @@ class RebootstrapTest {
         }
     }
 
-    /** Both write during a partition, because they reject writes as soon as the clone is detected. */
     @Test
-    void clonedDiskIsDetectedAndBothNodesKeepTheirWrites() throws Exception {
+    void copyOfADiskRejectsWritesOnceItHasMetItsOriginal() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.bootstrap("us");
             Node eu = cluster.bootstrap("eu");
@@ -136,20 +135,19 @@ class RebootstrapTest {
             NodeConfig config = cluster.config("eu");
             cluster.stop("eu");
             FileDamage.copy(dir.resolve("eu/db"), dir.resolve("clone/db"));
-            partition(us, "eu");
             Node first = cluster.start(config);
+            likes(first, 100, 150);
+            awaitTotals(150, us, first);
+
             try (Node clone =
                     Node.start(config.with("data", dir.resolve("clone").toString()))) {
-                int chosenPort = clone.httpAddress().getPort();
-                likes(first, 100, 150);
-                likes(clone, 150, 200);
-                heal(us, "eu");
+                await().untilAsserted(() ->
+                        assertThat(clone.writes().rejection().toString()).contains("runs on a copy"));
 
-                awaitNewIncarnation(first, old);
-                awaitNewIncarnation(clone, old);
-                awaitTotals(200, us, first, clone);
-                assertThat(first.view().self()).isNotEqualTo(clone.view().self());
-                assertThat(clone.httpAddress().getPort()).isEqualTo(chosenPort);
+                likes(first, 150, 200);
+                awaitTotals(200, us, first);
+                assertThat(us.view().members().active())
+                        .containsExactlyInAnyOrder(us.view().self(), old);
             }
         }
     }

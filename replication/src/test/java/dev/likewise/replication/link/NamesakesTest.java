@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** How a node that started with an empty disk treats its previous incarnations. */
-class PreviousIncarnationsTest {
+/** How a node treats the other members with its name. */
+class NamesakesTest {
     private static final ReplicaId PEER = TestNode.id("b");
     private static final ReplicaId PREVIOUS = ReplicaId.of("a", "n", "0");
     private static final ReplicaId SIBLING = ReplicaId.of("a", "m", "0");
@@ -27,10 +27,9 @@ class PreviousIncarnationsTest {
 
     private final Map<Long, ReportFrame.Builder> reports = new TreeMap<>();
     private long millis;
-    private int done;
 
     private static TestNode nodeKnowing(ReplicaId member) {
-        MemberTable members = MemberTable.EMPTY.with(member, ClusterMember.UNKNOWN);
+        MemberTable members = TestNode.FOUNDED.with(member, ClusterMember.UNKNOWN);
         return new TestNode(TestNode.id("a"), "likes", TestNode.SHARDS, members, List.of());
     }
 
@@ -38,6 +37,7 @@ class PreviousIncarnationsTest {
     private ReportFrame.Builder link(ReplicaId peer, boolean empty) {
         ReportFrame.Builder report = ReportFrame.newBuilder()
                 .setNumber(1)
+                .setClusterId(TestNode.FOUNDED.cluster().value())
                 .addShards(ShardReport.newBuilder().setPending(empty));
         List.of(PREVIOUS, SIBLING, TestNode.id("c"))
                 .forEach(member -> report.addMembers(Frames.entry(member, ClusterMember.UNKNOWN)));
@@ -69,40 +69,32 @@ class PreviousIncarnationsTest {
     }
 
     @Test
-    void unresponsiveIncarnationIsRetiredUntilAPeerStoresIt() {
-        node.gossip.retirePreviousIncarnations(() -> done++);
-        ReportFrame.Builder report = link(PEER, false);
+    void unresponsiveIncarnationIsRetired() {
+        link(PEER, false);
         assertThat(retiredAfterSeconds(5)).isEmpty();
         assertThat(retiredAfterSeconds(3)).containsExactly(PREVIOUS);
-        assertThat(done).isZero();
-
-        report.addMembers(Frames.entry(PREVIOUS, ClusterMember.UNKNOWN.asRetired()));
-        assertThat(retiredAfterSeconds(3)).containsExactly(PREVIOUS);
-        assertThat(done).isOne();
     }
 
     @Test
     void responsiveNodeWithTheSameNameIsKept() {
-        node.gossip.retirePreviousIncarnations(() -> done++);
         link(PEER, false);
         assertThat(retiredAfterSeconds(3)).isEmpty();
         link(PREVIOUS, false);
         assertThat(retiredAfterSeconds(60)).isEmpty();
-        assertThat(done).isOne();
     }
 
     @Test
-    void rebootstrappedNodeIsNotRetiredAgain() {
-        node.gossip.retirePreviousIncarnations(() -> done++);
+    void laterIncarnationIsRetiredTooOnceItIsSilent() {
+        ReplicaId later = ReplicaId.of("a", "n", "2");
         ReportFrame.Builder report = link(PEER, false);
         assertThat(retiredAfterSeconds(6)).containsExactly(PREVIOUS);
-        report.addMembers(Frames.entry(ReplicaId.of("a", "n", "2"), ClusterMember.UNKNOWN));
-        assertThat(retiredAfterSeconds(60)).containsExactly(PREVIOUS);
+
+        report.addMembers(Frames.entry(later, ClusterMember.UNKNOWN));
+        assertThat(retiredAfterSeconds(6)).containsExactly(PREVIOUS, later);
     }
 
     @Test
     void nothingIsDecidedBeforeAPeerHasData() {
-        node.gossip.retirePreviousIncarnations(() -> done++);
         link(SIBLING, true);
         assertThat(retiredAfterSeconds(60)).isEmpty();
         link(PEER, false);
@@ -116,20 +108,5 @@ class PreviousIncarnationsTest {
 
         assertThat(retiredAfterSeconds(1)).isEmpty();
         assertThat(node.gossip.status()).anyMatch(LinkStatus::up);
-    }
-
-    @Test
-    void aNodeWithAnOldDiskRetiresNothing() {
-        link(PEER, false);
-        assertThat(retiredAfterSeconds(60)).isEmpty();
-    }
-
-    /** Otherwise two copies of a single node, which have never had a peer, would reject each other forever. */
-    @Test
-    void nodeWithDataReplacesNobody() {
-        node.gossip.retirePreviousIncarnations(() -> done++);
-        link(PEER, false);
-
-        assertThat(node.driver.written.get(0).frame().getHello().getReplaces()).isFalse();
     }
 }

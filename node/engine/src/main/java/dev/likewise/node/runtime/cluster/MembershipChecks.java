@@ -14,8 +14,8 @@ import dev.likewise.node.telemetry.Health.Level;
 import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.Notice;
-import dev.likewise.replication.link.Standing;
-import dev.likewise.replication.link.Standing.Conflict;
+import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.link.MembershipStatus.Conflict;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -24,17 +24,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Explains a node's {@link Standing} to operators.
+ * Explains a node's {@link MembershipStatus} to operators.
  *
  * @param data the absolute path of the data directory
  * @param members the node's own table
+ * @param bytesMissing the free disk space that a rebuild would still need
  */
-record StandingChecks(Machine machine, Path data, MemberTable members, Standing standing) {
+record MembershipChecks(
+        Machine machine, Path data, MemberTable members, MembershipStatus membership, long bytesMissing) {
     /** Returns one issue for each cluster with which the node has a conflict. */
     List<HealthIssue> conflicts() {
-        return standing.conflicts().stream()
+        return membership.conflicts().stream()
                 .collect(Collectors.groupingBy(
-                        conflict -> conflict.cluster().toString(), TreeMap::new, Collectors.toList()))
+                        conflict -> conflict.cluster() + " " + conflict.kind(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(this::conflict)
@@ -48,12 +50,21 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                 .map(conflict -> conflict.peer().fullName() + " at " + conflict.address())
                 .distinct()
                 .collect(Collectors.joining(", "));
-        String cause = other.equals(cluster())
-                ? "Cluster " + cluster() + " has diverged: this node and " + peers
-                        + " have each gone on without the other."
-                : "This node is in cluster " + cluster() + ", and has met " + peers + " of cluster " + other
+        String cause = switch (all.get(0).kind()) {
+            case OTHER_CLUSTER ->
+                "This node is in cluster " + cluster() + ", and has met " + peers + " of cluster " + other
                         + ". If they are meant to be separate, as a backup test or staging is, remove the --peer that"
                         + " connects them and restart that node.";
+            case PEER_IS_COPY ->
+                "This node has met " + peers + ", whose data comes from an older copy of a member's store,"
+                        + " such as a volume snapshot. If that was started as a test, stop it.";
+            case OWN_IS_COPY ->
+                "This node has met " + peers + ", but its own data comes from an older copy of a member's"
+                        + " store, such as a volume snapshot. If it was started as a test, stop it.";
+            case DIVERGED ->
+                "Cluster " + cluster() + " has diverged: this node and " + peers
+                        + " each have changes that the other can no longer receive.";
+        };
         // A node cannot tell whether it is the stray one, so it never asks the other side to join it.
         String detail = all.stream().noneMatch(Conflict::mergeable)
                 ? cause
@@ -65,7 +76,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                 .map(this::joinStep)
                 .stream()
                 .toList();
-        return all.stream().anyMatch(conflict -> conflict.concerns(cluster()))
+        return all.stream().anyMatch(conflict -> conflict.isSerious())
                 ? Alert.CLUSTER_CONFLICT.issue(List.of(node), detail, steps, node)
                 : Notice.STRANGER.issue(node, detail, steps);
     }
@@ -74,7 +85,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
     private boolean advisesJoining(Conflict conflict) {
         return conflict.shouldJoin()
                 && !(conflict.undoesRemovals()
-                        && standing.obstacle() == Standing.Obstacle.NO_DONOR
+                        && membership.obstacle() == MembershipStatus.Obstacle.NO_DONOR
                         && new DataFiles(data).oldestUnrecovered().isPresent());
     }
 
@@ -88,9 +99,31 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
 
     /** Returns why the node rejects writes, if waiting may not end that. Reads the disk. */
     Optional<HealthIssue> obstacle(String reason) {
-        String awaited = names(standing.awaited());
-        return switch (standing.obstacle()) {
+        String awaited = names(membership.awaited());
+        if (bytesMissing > 0 && !membership.donors().isEmpty()) {
+            return Optional.of(noRoom(reason));
+        }
+        return switch (membership.obstacle()) {
             case NONE -> Optional.empty();
+            case COPY ->
+                Optional.of(notWritable(
+                        "runs on a copy of a member's store, such as a volume snapshot",
+                        "",
+                        Danger.SAFE,
+                        "The cluster rejects it, and is not affected.",
+                        "Stop it, unless it is to replace a lost member. To test its data, make it a separate cluster, and"
+                                + " start it without --peer.",
+                        List.of(restoreStep("to test it", data)),
+                        "a-node-runs-on-a-copy"));
+            case OTHER_CLUSTER ->
+                Optional.of(notWritable(
+                        "has founded cluster " + cluster() + ", but its peers are in another",
+                        "",
+                        Danger.SAFE,
+                        "Neither cluster is affected.",
+                        "Let it join that cluster. To keep it separate, as in a backup test, restart it without --peer.",
+                        List.of(),
+                        "likewiseclusterconflict"));
             case DAMAGED -> Optional.of(damaged(reason, awaited));
             case NO_DONOR -> Optional.of(noDonor(awaited));
             case RETIRED ->
@@ -102,7 +135,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                         awaited.isEmpty()
                                 ? "It continues as soon as another member accepts writes and has verified its files."
                                 : "Start " + awaited + ", or repair the network.",
-                        standing.awaited().stream()
+                        membership.awaited().stream()
                                 .map(member -> machine.likewise(
                                         "only if the disk of " + member.fullName()
                                                 + " is permanently lost (this cannot be undone):",
@@ -123,6 +156,18 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         };
     }
 
+    private HealthIssue noRoom(String reason) {
+        return notWritable(
+                "has no room to rebuild its store",
+                reason,
+                Danger.AT_RISK,
+                "It keeps its store, and serves the reads that it can verify.",
+                "Free " + ((bytesMissing >> 20) + 1) + " MiB more on the disk of " + data
+                        + ", or enlarge that disk. It then rebuilds itself from " + names(membership.donors()) + ".",
+                List.of(),
+                "likewisestoredamaged");
+    }
+
     private ClusterId cluster() {
         return members.cluster();
     }
@@ -132,14 +177,14 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
     }
 
     private boolean canJoin() {
-        return standing.conflicts().stream().anyMatch(this::advisesJoining);
+        return membership.conflicts().stream().anyMatch(this::advisesJoining);
     }
 
     private HealthIssue damaged(String reason, String awaited) {
         String advice;
         List<Step> steps = List.of();
-        if (!standing.donors().isEmpty()) {
-            advice = "Wait. It rebuilds itself from " + names(standing.donors())
+        if (!membership.donors().isEmpty()) {
+            advice = "Wait. It rebuilds itself from " + names(membership.donors())
                     + " once that node accepts writes and has verified its own files, which can take minutes.";
         } else if (cluster().isNone()) {
             advice = "It has never had any data, so restart it with an empty directory.";
@@ -150,13 +195,13 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         } else if (!awaited.isEmpty()) {
             advice = "Start " + awaited + ", or repair the network. It then rebuilds itself from an intact member.";
             steps = restoreSteps("only if the disk of " + awaited + " is permanently lost");
-        } else if (!standing.damaged().isEmpty()) {
+        } else if (!membership.damaged().isEmpty()) {
             advice = "No member has an intact copy. Restore one node only, and then join it from the others. With"
                     + " --dry-run, the restore shows which would lose least.";
             steps = restoreSteps("unless another node has been restored");
         } else {
             advice =
-                    "No other member has a copy. Restore its data directory, which keeps the damaged files. If anything"
+                    "No other member has a current copy. Restore its data directory, which keeps the damaged files. If anything"
                             + " is lost, the restore counts it, stops, and shows how to fill it from a backup.";
             steps = restoreSteps("unless you can repair the file");
         }
@@ -172,12 +217,16 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         if (store.isEmpty()) {
             return List.of();
         }
-        Step restore = machine.shell(
-                condition + ", stop it and run this as its user:",
-                Formats.program() + " restore " + quoted(store.get()) + " --data " + quoted(data));
+        Step restore = restoreStep(condition, store.get());
         return members.cell().isNone()
                 ? List.of(restore, machine.start())
                 : List.of(restore, machine.start(), machine.likewise("let the gateways use it:", "cells recover"));
+    }
+
+    private Step restoreStep(String condition, Path store) {
+        return machine.shell(
+                condition + ", stop it and run this as its user:",
+                Formats.program() + " restore " + quoted(store) + " --data " + quoted(data));
     }
 
     private HealthIssue noDonor(String awaited) {
@@ -187,8 +236,8 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
                     + " and run 'likewise node --init' with its settings.";
         } else if (canJoin()) {
             advice = "If the cluster that it has met replaces its own, join that one.";
-        } else if (awaited.isEmpty() && !standing.damaged().isEmpty()) {
-            advice = "The store of " + names(standing.damaged())
+        } else if (awaited.isEmpty() && !membership.damaged().isEmpty()) {
+            advice = "The store of " + names(membership.damaged())
                     + " is damaged. Follow 'likewise status' there, and then join the cluster that results.";
         } else {
             advice = (awaited.isEmpty()
@@ -199,7 +248,7 @@ record StandingChecks(Machine machine, Path data, MemberTable members, Standing 
         }
         List<Step> steps = new DataFiles(data)
                 .oldestUnrecovered()
-                .filter(store -> !canJoin() && (standing.damaged().isEmpty() || !isDamaged(store)))
+                .filter(store -> !canJoin() && (membership.damaged().isEmpty() || !isDamaged(store)))
                 .map(store -> restoreSteps("only if no active member has the data"))
                 .orElse(List.of());
         return notWritable(

@@ -9,6 +9,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.feature.erasure.Erasure;
+import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.Arrays;
@@ -39,6 +40,38 @@ final class ErasureScenarios extends Scenarios {
         new FeatureWorkload(cluster.world).like(cluster.world.node(0), POST.id(), "bob");
         cluster.run(REPLICATION_MILLIS);
         eraseAndLoseWorker(POST, like);
+    }
+
+    @Script("a store with a half-erased post joins a cluster that has more replies under it")
+    void interruptedErasureJoinsItsCluster() {
+        startWithDisasters(Plan.faultFree(2));
+        FeatureWorkload users = new FeatureWorkload(cluster.world);
+        SimNode eraser = cluster.world.node(0);
+        RegisterKey comment = users.comment(eraser, POST.id(), "bob", VISIBLE);
+        cluster.run(REPLICATION_MILLIS);
+        // Erasing a thread takes more rounds than erasing the first comment.
+        RegisterKey thread = users.comment(eraser, POST.id(), "dee", VISIBLE);
+        cluster.run(REPLICATION_MILLIS);
+        cluster.require(
+                "the thread has a reply",
+                users.reply(eraser, thread, "bob", VISIBLE).isPresent());
+        cluster.run(REPLICATION_MILLIS);
+        cluster.isolate(0);
+        RegisterKey reply =
+                users.reply(cluster.world.node(1), comment, "cy", VISIBLE).orElseThrow();
+        cluster.retire(0, cluster.world.node(1).id);
+        eraser.process().eraser.request(POST);
+        await("the comment is removed", () -> !eraser.register(comment).present());
+        cluster.require(
+                "the erasure is open", eraser.register(POST.requestKey()).present());
+        cluster.healLinks();
+        eraser.crash();
+        eraser.rebootstrap(new Successor(
+                "joins", cluster.world.node(1).process().members().withRetired(eraser.id), Successor.Mode.JOIN));
+        eraser.boot();
+        complete(POST);
+        cluster.require(
+                "the reply is erased", !cluster.world.node(1).register(reply).present());
     }
 
     @Script("users follow and unfollow on both sides of a partition; then a user with followers and follows is erased")

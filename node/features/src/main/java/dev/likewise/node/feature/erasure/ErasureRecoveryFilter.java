@@ -6,6 +6,7 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.runtime.disk.WriteRecovery;
@@ -14,12 +15,13 @@ import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Filters erased users and posts out of the writes that are recovered from a quarantined store, and repeats the
@@ -43,8 +45,8 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
      */
     @Override
     public List<LostWrites.LostWrite> firstWrites(NodeStore current) {
-        Map<String, LwwRegister> proofs = missingProofs();
-        List<LostWrites.LostWrite> requests = new ArrayList<>();
+        Map<String, LwwRegister> proofs = missing(Erasure.PROOFS);
+        List<LostWrites.LostWrite> requests = missingRequests();
         for (int shard = 0; shard < current.shards() && !proofs.isEmpty(); shard++) {
             readable(current, shard).forEachRegister((key, stored) -> {
                 LwwRegister held = stored.register();
@@ -59,20 +61,35 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         return requests;
     }
 
-    private Map<String, LwwRegister> missingProofs() {
-        Map<String, LwwRegister> missing = new HashMap<>();
+    /** An open erasure precedes its own removals, which would otherwise orphan what only the cluster has. */
+    private List<LostWrites.LostWrite> missingRequests() {
+        List<LostWrites.LostWrite> requests = new ArrayList<>();
+        for (Erasure.Kind kind : Erasure.Kind.values()) {
+            missing(kind.requests()).forEach((id, request) -> {
+                Erasure erasure = new Erasure(kind, id);
+                if (!erasure.covers(reads, request.stamp().time())) {
+                    requests.add(new LostWrites.LostWrite(erasure.requestKey(), request, LostWrites.Finding.NEWER));
+                }
+            });
+        }
+        return requests;
+    }
+
+    /** Returns the present elements of a subject that are newer in the quarantined store. */
+    private Map<String, LwwRegister> missing(Subject subject) {
+        Map<String, LwwRegister> missing = new TreeMap<>();
         for (int shard = 0; shard < quarantined.shards(); shard++) {
             List<PresentElement> page;
             String after = "";
             do {
-                page = readable(quarantined, shard).presentElements(Erasure.PROOFS, after, PAGE);
-                for (PresentElement proof : page) {
-                    after = proof.element();
-                    LwwRegister held = reads.registers(List.of(Erasure.proofKey(after)))
+                page = readable(quarantined, shard).presentElements(subject, after, PAGE);
+                for (PresentElement found : page) {
+                    after = found.element();
+                    LwwRegister held = reads.registers(List.of(new RegisterKey(subject, after)))
                             .get(0)
                             .register();
-                    if (proof.register().stamp().time().compareTo(held.stamp().time()) > 0) {
-                        missing.put(after, proof.register());
+                    if (found.register().stamp().time().compareTo(held.stamp().time()) > 0) {
+                        missing.put(after, found.register());
                     }
                 }
             } while (page.size() == PAGE);
@@ -108,12 +125,14 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
                 : Optional.empty();
     }
 
-    /** Reads the quarantined store, because the current one has no data for an erased post. */
+    /** Reads both stores, because either may have erased the comment. */
     private boolean isUnderErasedPost(RegisterKey key, HybridTimestamp time) {
         // A top-level comment names its own post, and another post may have a comment with the same id.
         return key.subject().relation() != Relation.COMMENT
                 && key.comment().stream()
-                        .flatMap(new CommentIndex(quarantined::elementRows)::postsOf)
+                        .flatMap(comment -> Stream.concat(
+                                new CommentIndex(quarantined::elementRows).postsOf(comment),
+                                new CommentIndex(reads::rowsOf).postsOf(comment)))
                         .map(post -> new Erasure(Erasure.Kind.POST, post))
                         .anyMatch(erasure -> erasure.covers(reads, time) || wasInProgress(erasure));
     }

@@ -259,7 +259,7 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
         ClusterId owner = map.clusterOf(cell);
         String origin;
         if (members.cell().isNone()) {
-            origin = "was bootstrapped separately";
+            origin = "was founded separately";
         } else if (map.entry(cell)
                 .orElseThrow()
                 .clusters()

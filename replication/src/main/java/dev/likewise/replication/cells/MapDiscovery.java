@@ -181,7 +181,7 @@ public final class MapDiscovery {
             for (CellNode other : cells.values()) {
                 if (!other.cell().equals(cell) && other.members().cluster().equals(cluster)) {
                     throw new IllegalStateException("cells " + cell + " and " + other.cell() + " are one cluster."
-                            + " Give the gateway only one of them and split it, or bootstrap them separately");
+                            + " Give the gateway only one of them and split it, or found them separately");
                 }
             }
             for (String url : urls) {

@@ -147,8 +147,11 @@ class GatewayTest {
 
     @Test
     void usersSeeTheirOwnTapsAndKeysThroughAnotherGatewayAtOnce() throws Exception {
-        cells.cell("a", "us");
-        cells.cell("b", "us");
+        for (String cell : List.of("a", "b")) {
+            Node node = cells.cell(cell, "us").get("us");
+            // A gateway holds its first as_of for as long as it caches counts.
+            await().until(() -> node.view().freshness().knownAsOf().isPresent());
+        }
         Gateway one = cells.gateway(cells.config("us").with("count-cache", "1min"));
         Gateway other = cells.gateway(cells.config("us").with("count-cache", "1min"));
         String user = users(one, "b", 1).get(0);

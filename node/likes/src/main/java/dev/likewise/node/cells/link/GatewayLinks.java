@@ -251,7 +251,8 @@ public final class GatewayLinks implements Feature, CountWatch {
         // The node's as_of, up to which all changes are due or pushed, are queued as pushes, and have been sent.
         private volatile Instant dueUntil = Instant.EPOCH;
         private volatile Instant queuedUntil = Instant.EPOCH;
-        private Instant sentUntil = Instant.EPOCH;
+        /** Nothing that is older than the link has to be pushed. */
+        private Instant sentUntil = backend.view().freshness().asOf();
 
         private MemberTable sentMembers = MemberTable.EMPTY;
         private boolean statusDue = true;

@@ -36,7 +36,7 @@ class StartTest {
         NodeConfig us = eu.with("region", "us").with("data", dir + "/us").with("gossip", usAddress);
         try (Node other = Node.start(us)) {
             try (Node early = Node.start(eu)) {
-                await().until(() -> other.view().members().active().size() == 2);
+                await().until(() -> other.view().peers().toString().contains("is empty"));
                 assertThat(early.view().notReady()).isPresent();
                 assertThatExceptionOfType(StartException.class)
                         .isThrownBy(() -> Node.initialize(eu))

@@ -216,10 +216,8 @@ class StoreDamageTest {
         cluster.stop("us");
         Files.move(dir.resolve("us/db"), dir.resolve("moved"));
 
-        Node again = cluster.start(cluster.config("us"));
-
-        assertThat(again.view().members().cluster().isNone()).isTrue();
-        assertThat(again.writes().rejection()).isPresent();
+        assertThatThrownBy(() -> cluster.start(cluster.config("us")))
+                .hasMessageContaining("is empty (expected: the directory that this node had before");
     }
 
     private NodeConfig withoutBackgroundChecks(String region) {

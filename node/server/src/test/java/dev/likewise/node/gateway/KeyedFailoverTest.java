@@ -11,6 +11,7 @@ import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.feature.comments.CommentIds;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -199,9 +200,10 @@ class KeyedFailoverTest {
         start("ap");
         assertExecutedIn("eu", ann.ok("POST", LIKES, "", KEY, "k"));
         // The node cannot store a snapshot by the time that us-2 introduces it to the cluster.
-        Node joining = cell.start(cell.config("ap").with("cell", "a").with("peer", "127.0.0.1:1"));
+        String introducer = "127.0.0.1:" + FreePorts.next();
+        Node joining = cell.start(cell.config("ap").with("cell", "a").with("peer", introducer));
         joining.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
-        cell.start(cell.config("us", "us-2").with("cell", "a"));
+        cell.start(cell.config("us", "us-2").with("cell", "a").with("gossip", introducer));
         await().until(() -> gateway.client().cells().links().all().stream()
                 .allMatch(link ->
                         link.nodeState().members().isActive(joining.view().self())));

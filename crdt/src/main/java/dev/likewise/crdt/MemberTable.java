@@ -156,9 +156,10 @@ public final class MemberTable {
         return false;
     }
 
-    /** Counts the other active members in a replica's region and cell. Only these store its writes permanently. */
+    /** Counts the active members on other nodes of a replica's region and cell. Only these store its writes permanently. */
     public long siblingsInCell(ReplicaId id) {
         return active().stream()
+                .filter(other -> !other.node().equals(id.node()))
                 .filter(other -> other.isSiblingOf(id) && get(other).cell().equals(get(id).cell()))
                 .count();
     }

@@ -22,6 +22,15 @@ class MemberTableTest {
     }
 
     @Test
+    void previousIncarnationIsNoSiblingInTheCell() {
+        MemberTable table = MemberTable.EMPTY.with(EU, MOVED).with(ReplicaId.of(EU.region(), EU.node(), "old"), BEFORE);
+
+        assertThat(table.siblingsInCell(EU)).isZero();
+        assertThat(table.with(ReplicaId.of(EU.region(), "other", "1"), BEFORE).siblingsInCell(EU))
+                .isOne();
+    }
+
+    @Test
     void retirementIsFinalWhateverTheAddresses() {
         MemberTable table = MemberTable.EMPTY.with(EU, BEFORE.asRetired()).with(EU, MOVED);
 

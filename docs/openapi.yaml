@@ -5906,7 +5906,7 @@ components:
           description: The identity of the cluster's data. Absent on a node that has not met its cluster.
           type: string
         joining:
-          description: Present and true while the node's copy is incomplete.
+          description: Present and true while the node's copy is incomplete, or it is recovering the writes of a quarantined store.
           type: boolean
         shards:
           type: array

@@ -154,7 +154,11 @@ public final class RestoreCommand extends BaseCommand {
     private String describe(Restorable restorable, Loss loss) {
         return "would restore " + restorable.replica() + " as of " + restorable.at() + " into "
                 + Text.printable(data.toString()) + ": " + Text.bytes(restorable.bytes())
-                + "; it starts a new cluster" + (loss.isNone() ? "." : ", and loses " + loss + ".");
+                + "; it starts a new cluster"
+                + (loss.isNone() && restorable.cluster().isPresent()
+                        ? ""
+                        : ", and loses " + (loss.isNone() ? "nothing" : loss))
+                + ".";
     }
 
     private void print(Output output, Restorable restorable, Loss loss) {

@@ -119,7 +119,7 @@ class RestoreCommandTest {
         assertThat(CommandRun.of(restoreFrom).out()).startsWith("would restore " + replica);
         assertThat(CommandRun.of("restore", "monday", "--data", dir + "/again").err())
                 .isEqualTo(
-                        "likewise: 'monday' is not a backup (there is no such directory): specify a directory created by 'likewise backup'\n");
+                        "likewise: 'monday' is not a backup (there is no such directory): specify a directory created by 'likewise backup', or a node's data directory\n");
 
         Files.delete(backups.resolve("monday/db/CURRENT"));
         assertThat(CommandRun.of(restoreFrom).err()).contains("is damaged");
@@ -161,7 +161,7 @@ class RestoreCommandTest {
         assertThat(run.err())
                 .isEqualTo(
                         "likewise: '" + above
-                                + "' is not a backup (it has no file 'backup'): specify a directory created by 'likewise backup'\n");
+                                + "' is not a backup (it has no file 'backup'): specify a directory created by 'likewise backup', or a node's data directory\n");
         Path scheduled = Files.createDirectories(above.resolve("series/monday"));
         Files.createFile(scheduled.resolve("backup"));
         Files.createDirectories(above.resolve("series/incomplete/db"));

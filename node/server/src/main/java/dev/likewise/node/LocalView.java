@@ -8,6 +8,7 @@ import dev.likewise.node.api.ServerView;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.ops.health.HealthMonitor;
 import dev.likewise.node.runtime.cluster.SiblingLinks;
+import dev.likewise.node.runtime.disk.WriteRecovery;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.peer.PeerLinks;
@@ -22,7 +23,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** The state of this node, as its routes see it. */
-record LocalView(NodeConfig config, Engine engine, PeerLinks links, SiblingLinks siblings, HealthMonitor monitor)
+record LocalView(
+        NodeConfig config,
+        Engine engine,
+        PeerLinks links,
+        SiblingLinks siblings,
+        WriteRecovery recovery,
+        HealthMonitor monitor)
         implements NodeView, Monitored {
     @Override
     public String cluster() {
@@ -37,6 +44,11 @@ record LocalView(NodeConfig config, Engine engine, PeerLinks links, SiblingLinks
     @Override
     public Stability stability() {
         return links.stability();
+    }
+
+    @Override
+    public boolean isRecoveringWrites() {
+        return recovery.isPending();
     }
 
     @Override

@@ -127,7 +127,7 @@ final class NodeInstance implements AutoCloseable {
 
         metrics = new ProcessMetrics(monitored, Clock.systemUTC());
         health = new HealthMonitor(config, engine, links, monitored, metrics::samples, Clock.systemUTC(), supervisor);
-        view = new LocalView(config, engine, links, replicator.siblings(), health);
+        view = new LocalView(config, engine, links, replicator.siblings(), writeRecovery, health);
         faults = settings.node().chaos()
                 ? Optional.of(
                         new LocalFaults(links.faults(), clock, store.home().faults()))

@@ -99,7 +99,10 @@ class OperatorMistakesTest extends TwoRegions {
         awaitHealth(eu, "LikewiseClusterConflict", production, status(us, "cluster_id"));
         awaitCount(100, eu);
         followAdvice(us, "cluster join");
-        awaitCount(119, us);
+        shell("likewise cluster wait --converged --timeout 2m --admin " + us.adminUrl() + " --admin " + eu.adminUrl());
+        assertThat(client.count(eu.url(), "p"))
+                .as("the wait includes the recovery")
+                .contains(119L);
         awaitHealth(us, production, "run 'likewise cluster join' with its id on each node of the other side");
         await().ignoreExceptions()
                 .untilAsserted(

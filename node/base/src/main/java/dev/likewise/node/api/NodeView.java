@@ -67,6 +67,9 @@ public interface NodeView extends ServerView {
     /** Returns what this node and the other members are known to have. */
     Stability stability();
 
+    /** Returns whether writes of a quarantined store have yet to be recovered. Reads a file. */
+    boolean isRecoveringWrites();
+
     /** Returns the problems with this node's membership that may need an operator. */
     MembershipStatus membershipStatus();
 

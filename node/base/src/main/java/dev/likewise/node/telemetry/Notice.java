@@ -26,6 +26,11 @@ public enum Notice {
             "The counts' as_of and tombstone garbage collection wait for the previous incarnation. The new node"
                     + " usually retires it within a minute.",
             "a-disk-is-lost"),
+    RECOVERING_WRITES(
+            Danger.AT_RISK,
+            "{} is recovering the writes of its previous store",
+            "Wait, and keep its disk. Until then, counts may lack those writes.",
+            "likewisestorequarantined"),
     DUPLICATE_NAME(
             Danger.UNKNOWN,
             "two running nodes have the name {}",

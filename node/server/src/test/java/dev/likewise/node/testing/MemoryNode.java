@@ -342,6 +342,11 @@ public final class MemoryNode implements Siblings, NodeView {
     }
 
     @Override
+    public boolean isRecoveringWrites() {
+        return false;
+    }
+
+    @Override
     public Stability stability() {
         return new Stability(SELF, members, shards(), Set.of(), Map.of());
     }

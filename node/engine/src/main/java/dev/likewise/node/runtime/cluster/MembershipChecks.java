@@ -120,7 +120,7 @@ record MembershipChecks(
                         "has founded cluster " + cluster() + ", but its peers are in another",
                         "",
                         Danger.SAFE,
-                        "Neither cluster is affected.",
+                        "It serves nothing, because its data may be outdated.",
                         "Let it join that cluster. To keep it separate, as in a backup test, restart it without --peer.",
                         List.of(),
                         "likewiseclusterconflict"));

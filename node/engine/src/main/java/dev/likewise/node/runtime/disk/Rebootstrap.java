@@ -171,10 +171,6 @@ final class Rebootstrap {
         files.markUnrecovered(quarantined);
         StoreIdentity renewed = new StoreIdentity(identity.cluster(), identity.placement(), next);
         RocksNodeStore.create(files.dir(), renewed, membersOf(intent), options).close();
-        LOG.warn(
-                "{} continues as {}; its data is quarantined in {} and will be kept",
-                old,
-                next,
-                files.quarantineDir(quarantined));
+        LOG.warn("{} continues as {}; its data is quarantined in {}", old, next, files.quarantineDir(quarantined));
     }
 }

@@ -152,10 +152,11 @@ public final class Restore {
 
     static void requireSource(Path dir) {
         if (!isSource(dir)) {
-            String reason = !Files.isDirectory(dir)
-                    ? "there is no such directory"
-                    : Files.isExecutable(dir) ? "it has no file 'backup'" : "no permission";
-            throw notABackup(dir, reason);
+            if (Files.isDirectory(dir) && !Files.isExecutable(dir)) {
+                throw DiskException.rejected(
+                        "no permission to read '" + dir + "': run the command as its owner, or with sudo");
+            }
+            throw notABackup(dir, Files.isDirectory(dir) ? "it has no file 'backup'" : "there is no such directory");
         }
         new DataFiles(dir).requireKnownFormat();
     }
@@ -163,7 +164,9 @@ public final class Restore {
     private static DiskException notABackup(Path dir, String reason) {
         List<String> below = backupsBelow(dir);
         return DiskException.rejected("'" + dir + "' is not a backup (" + reason + "): specify "
-                + (below.isEmpty() ? "a directory created by 'likewise backup'" : "one of " + String.join(" ", below)));
+                + (below.isEmpty()
+                        ? "a directory created by 'likewise backup', or a node's data directory"
+                        : "one of " + String.join(" ", below)));
     }
 
     /** Scheduled backups are two levels below the directory that the operator has chosen. */

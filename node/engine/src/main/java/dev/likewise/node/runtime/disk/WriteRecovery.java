@@ -17,6 +17,7 @@ import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.replica.LostWrites;
@@ -120,6 +121,10 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
 
     @Override
     public void checkHealth(HealthCheck check) {
+        if (!home.files().isJoining()
+                && !kept().keySet().containsAll(home.files().unrecovered())) {
+            check.raise(Notice.RECOVERING_WRITES.issue(check.node(), List.of()));
+        }
         kept().forEach((name, omissions) -> {
             Path dir = home.files().quarantineDir(name);
             List<String> sentences = new ArrayList<>(List.of("The store is " + dir + "."));

@@ -166,7 +166,8 @@ public final class StatusRoutes implements Feature {
 
     /** Returns each shard's digests, so that nodes can be compared without fetching all posts. May take seconds. */
     private NodeView.Digests digests() {
-        return new NodeView.Digests(view.self().toString(), view.clusterId(), view.isJoining(), view.digests());
+        boolean isIncomplete = view.isJoining() || view.isRecoveringWrites();
+        return new NodeView.Digests(view.self().toString(), view.clusterId(), isIncomplete, view.digests());
     }
 
     private record Readiness(boolean ready, List<String> reasons) {}

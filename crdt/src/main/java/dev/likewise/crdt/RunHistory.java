@@ -104,17 +104,24 @@ public record RunHistory(List<Run> runs) {
         return Optional.empty();
     }
 
-    /** Whether this branch has left the common history earlier than the other, and so comes from the older store. */
+    /**
+     * Whether this branch is detached, or has left the common history earlier than the other and so comes from the older
+     * store. That is true of neither if both began on the same state, or if they have no run in common.
+     */
     public boolean branchesOff(RunHistory other) {
-        return leaves(other).compareTo(other.leaves(this)) < 0;
+        if (isDetached() != other.isDetached()) {
+            return isDetached();
+        }
+        return leaves(other)
+                .flatMap(own -> other.leaves(this).filter(theirs -> own.compareTo(theirs) < 0))
+                .isPresent();
     }
 
-    private HybridTimestamp leaves(RunHistory other) {
+    private Optional<HybridTimestamp> leaves(RunHistory other) {
         return runs.stream()
                 .filter(run -> other.endOf(run.id()).isPresent())
                 .reduce((earlier, later) -> later)
-                .flatMap(common -> endOf(common.id()))
-                .orElse(runs.isEmpty() ? HybridTimestamp.ZERO : runs.get(0).start());
+                .flatMap(common -> endOf(common.id()));
     }
 
     /** Returns the history whose latest run started last. The handshake ensures that it continues the other. */

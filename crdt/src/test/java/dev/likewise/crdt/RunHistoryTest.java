@@ -2,6 +2,7 @@ package dev.likewise.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RunHistoryTest {
@@ -31,6 +32,15 @@ class RunHistoryTest {
         assertThat(copy.continues(member, at(70))).isFalse();
         assertThat(copy.branchesOff(member)).isTrue();
         assertThat(member.branchesOff(copy)).isFalse();
+    }
+
+    @Test
+    void neitherBranchIsOlderIfBothBeganOnOneStateOrHaveNoCommonRun() {
+        RunHistory member = FIRST.then(3, at(60));
+        for (RunHistory other : List.of(FIRST.then(2, at(60)), FIRST.supersededBy(2, at(900)))) {
+            assertThat(member.branchesOff(other)).isFalse();
+            assertThat(other.branchesOff(member)).isFalse();
+        }
     }
 
     @Test

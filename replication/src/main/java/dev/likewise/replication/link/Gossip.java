@@ -326,15 +326,20 @@ public final class Gossip {
                 && (!isAccepted || own.members().asMap().containsKey(peer.id()));
     }
 
-    /** A joining node has no watermarks yet, so it trusts a new run only if it has dialed it, or has heard of it. */
+    /**
+     * A new run counts only at an address that this node has dialed, unless its history proves that it is current. That
+     * takes watermarks, which a joining node lacks, and the known run, which a claim in another network has replaced.
+     */
     private static boolean isUnverified(NodeSummary own, NodeSummary peer, Lineage lineage, Link link) {
         RunHistory known = own.runsOf(peer.id());
+        RunHistory runs = peer.runsOf(peer.id());
         if (lineage == Lineage.OTHER_CLUSTER || known.equals(RunHistory.NONE) || known.current() == peer.run()) {
             return false;
         }
+        boolean isProven = runs.endOf(known.current()).isPresent() && own.state() != State.JOINING;
         return known.endOf(peer.run())
                 .map(end -> peer.heardUntil(peer.id()).compareTo(end) <= 0)
-                .orElse(own.state() == State.JOINING && lineage == Lineage.SAME && !link.dialed);
+                .orElse(!link.dialed && !isProven && !own.forks(peer).contains(peer.id()));
     }
 
     /** A node that only waits to join another cluster can donate, because an operator may prefer the other direction. */

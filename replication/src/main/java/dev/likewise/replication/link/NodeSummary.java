@@ -152,7 +152,15 @@ record NodeSummary(ReplicaId id, MemberTable members, List<PeerView> shards, boo
 
     /** Whether this node runs on an older copy of a member's store, or has accepted a node that does. */
     boolean isCopyOf(NodeSummary other) {
-        return forks(other).stream().anyMatch(member -> runsOf(member).branchesOff(other.runsOf(member)));
+        return forks(other).stream().anyMatch(member -> hasCopyOf(member, other));
+    }
+
+    /** If neither branch is older, the member is the one that a peer has accepted first. */
+    boolean hasCopyOf(ReplicaId member, NodeSummary other) {
+        return runsOf(member).branchesOff(other.runsOf(member))
+                || (member.equals(id)
+                        && !member.equals(other.id)
+                        && !other.runsOf(member).branchesOff(runsOf(member)));
     }
 
     /** Whether this is the other's cluster, or one that was restored from it. */
@@ -267,7 +275,9 @@ record NodeSummary(ReplicaId id, MemberTable members, List<PeerView> shards, boo
         if (isCopyOf(other) != other.isCopyOf(this)) {
             return isCopyOf(other);
         }
-        return hasOtherClusterId(other) ? shouldJoinCluster(other) : shouldJoinSide(other);
+        return hasOtherClusterId(other)
+                ? shouldJoinCluster(other)
+                : forks(other).isEmpty() && shouldJoinSide(other);
     }
 
     /** Two unrelated clusters with data may well be meant to be separate. */

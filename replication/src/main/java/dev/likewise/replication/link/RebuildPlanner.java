@@ -175,7 +175,7 @@ final class RebuildPlanner {
     MembershipStatus membershipStatus(NodeSummary own, boolean isAccepted, boolean isNameTaken) {
         List<ReplicaId> damagedMembers = encounters
                 .peers()
-                .filter(peer -> peer.isDamaged() && own.continues(peer))
+                .filter(peer -> peer.isDamaged() && own.continues(peer) && !peer.isCopyOf(own))
                 .map(NodeSummary::id)
                 .distinct()
                 .toList();
@@ -214,7 +214,8 @@ final class RebuildPlanner {
                         .peers()
                         .anyMatch(peer -> !own.hasOtherClusterId(peer)
                                 && own.forks(peer).contains(own.id())
-                                && runs.branchesOff(peer.runsOf(own.id())));
+                                && own.hasCopyOf(own.id(), peer)
+                                && (runs.branchesOff(peer.runsOf(own.id())) || !peer.isCopyOf(own)));
     }
 
     private boolean lacksDonor(NodeSummary own) {
@@ -235,6 +236,7 @@ final class RebuildPlanner {
                 .filter(met -> met.peer().state() != State.RETIRED)
                 .filter(met -> !(met.peer().isDamaged()
                         && own.continues(met.peer())
+                        && !met.peer().isCopyOf(own)
                         && !met.peer().hasPurgedBeyond(own)))
                 .filter(met -> {
                     Set<Fact> facts = own.factsAbout(met.peer());
@@ -253,8 +255,8 @@ final class RebuildPlanner {
         Conflict.Kind kind = Conflict.Kind.DIVERGED;
         if (own.hasOtherClusterId(peer)) {
             kind = Conflict.Kind.OTHER_CLUSTER;
-        } else if (peer.isCopyOf(own) || own.isCopyOf(peer)) {
-            kind = peer.isCopyOf(own) ? Conflict.Kind.PEER_IS_COPY : Conflict.Kind.OWN_IS_COPY;
+        } else if (!own.forks(peer).isEmpty()) {
+            kind = own.isCopyOf(peer) && !peer.isCopyOf(own) ? Conflict.Kind.OWN_IS_COPY : Conflict.Kind.PEER_IS_COPY;
         }
         return new Conflict(
                 kind,

@@ -1,8 +1,12 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
+import dev.likewise.replication.link.MembershipStatus.Conflict;
 import dev.likewise.replication.link.MembershipStatus.Obstacle;
+import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.LinkedHashMap;
@@ -114,6 +118,39 @@ final class CopyScenarios extends Scenarios {
         requireNoEffect(startLater(images, false, 0));
     }
 
+    @Script("copies that have taken the members' addresses in a network of their own start beside a stopped node")
+    void copyFromAnIsolatedDrill() {
+        startAndLike(2);
+        Map<SimNode, SimNode.DiskImage> images = snapshotsOf(0);
+        cluster.run(3_000);
+        SimNode stopped = cluster.world.node(0);
+        stopped.stop();
+        // What a copy stores after its peer in the drill has dialed it at the member's address.
+        MemoryNodeStore store = images.get(stopped).store();
+        HybridTimestamp now = HybridTimestamp.ofMicros(stopped.clock.wallMicros() + 1_000_000);
+        store.saveMembers(store.members()
+                .withRuns(stopped.id, store.members().get(stopped.id).runs().supersededBy(7, now)));
+        requireNoEffect(startLater(images, false, 0));
+    }
+
+    @Script("a snapshot of a stopped node starts after that node has run again and stopped")
+    void copyFromBetweenTwoRuns() {
+        startAndLike(2);
+        SimNode node = cluster.world.node(0);
+        node.stop();
+        Map<SimNode, SimNode.DiskImage> images = snapshotsOf(0);
+        node.boot();
+        cluster.run(3_000);
+        node.stop();
+        List<SimNode> copies = startLater(images, false, 0);
+        requireToldWhy(copies.get(0));
+        cluster.require(
+                "the cluster is not advised to join the copy",
+                cluster.world.node(1).process().membershipStatus().conflicts().stream()
+                        .noneMatch(Conflict::isSerious));
+        requireNoEffect(copies);
+    }
+
     @Script("a current copy reaches one region while its node reaches another, and an operator ends the conflict")
     void copySplitsTheCluster() {
         startWithDisasters(Plan.faultFree(4));
@@ -138,22 +175,26 @@ final class CopyScenarios extends Scenarios {
         cluster.requireMemberCounts(3);
     }
 
-    @Script("each volume moves to a new address, one of them more often than a history retains while its peer is down")
+    @Script(
+            "each volume moves to a new address, and one restarts more often than a history retains while its peer is down")
     void volumesMove() {
         startAndLike(2);
         cluster.world.nodes.forEach(node -> node.peers = List.of());
         cluster.crash(1);
         SimNode restless = cluster.world.node(0);
-        for (int move = 0; move < 40; move++) {
+        for (int restart = 0; restart < 2 * RunHistory.RUNS_MAX; restart++) {
             restless.crash();
-            restless.moves++;
             restless.boot();
             cluster.run(100);
         }
         cluster.boot(1);
         cluster.run(LIMIT_MILLIS);
-        cluster.crash(1);
-        cluster.world.node(1).moves++;
+        for (SimNode node : cluster.world.nodes) {
+            node.crash();
+            node.moves++;
+            node.boot();
+            cluster.run(LIMIT_MILLIS);
+        }
         convergeUnattended(2);
         cluster.require("no store is given up", cluster.counter(Counter.REBOOTSTRAPS) == 0);
     }

@@ -59,8 +59,10 @@ record MembershipChecks(
                 "This node has met " + peers + ", whose data comes from an older copy of a member's store,"
                         + " such as a volume snapshot. If that was started as a test, stop it.";
             case OWN_IS_COPY ->
-                "This node has met " + peers + ", but its own data comes from an older copy of a member's"
-                        + " store, such as a volume snapshot. If it was started as a test, stop it.";
+                "This node has met " + peers
+                        + ", but it runs on an older copy of a member's store, such as a volume snapshot, or has accepted a node"
+                        + " that does. If that copy was started as a test, stop it, and restart each node that has accepted it"
+                        + " with an empty directory. Joining would keep the test's writes.";
             case DIVERGED ->
                 "Cluster " + cluster() + " has diverged: this node and " + peers
                         + " each have changes that the other can no longer receive.";

@@ -122,7 +122,7 @@ record MembershipChecks(
                         "has founded cluster " + cluster() + ", but its peers are in another",
                         "",
                         Danger.SAFE,
-                        "It serves nothing, because its data may be outdated.",
+                        "It is not ready and rejects writes, because its data may be outdated.",
                         "Let it join that cluster. To keep it separate, as in a backup test, restart it without --peer.",
                         List.of(),
                         "likewiseclusterconflict"));

@@ -48,7 +48,7 @@ public final class Lifecycle {
         DISK_GONE,
         DISK_FULL,
         STORE_FAILED,
-        /** Also stops reads. The node is a copy, or belongs in another cluster, so its data is outdated. */
+        /** Also sends reads elsewhere. The node is a copy, or belongs in another cluster, so its data is outdated. */
         CONFLICT,
         CLOCK_WRONG,
         /** Also stops reads. It is reported only once the node has its data, because no remedy works before that. */

@@ -1,6 +1,7 @@
 package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.JsonObject;
@@ -266,6 +267,8 @@ class ImportSafetyTest {
         String escaped = dir.resolve("escaped.csv").toString();
         String ndjson = dir.resolve("all.ndjson").toString();
 
+        // Another test may have left an erasure open, which --strict would reject.
+        await().until(() -> !forum.ok("export").out().contains(",erase_"));
         assertThat(forum.ok("export").err()).contains("--escape-formulas");
         assertThat(forum.ok("export", escaped, "--escape-formulas").err()).isEmpty();
         forum.ok("export", ndjson);

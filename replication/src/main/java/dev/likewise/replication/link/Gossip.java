@@ -408,11 +408,15 @@ public final class Gossip {
         }
     }
 
-    /** Closes the link instead if the peer has accepted a copy, or is now in the other half of a split. */
+    /** Closes the link instead if the peer has restarted, has accepted a copy, or is now in the other half of a split. */
     private void mergeTableOf(Now now, Link link) {
         NodeSummary peer = link.summary(link.peer());
         Lineage lineage = learnFrom(now, peer);
         if (!links.isUp(link)) {
+            return;
+        }
+        if (isUnverified(own(), peer, lineage, link)) {
+            drop(now, link, "the peer has restarted");
             return;
         }
         switch (lineage) {

@@ -120,6 +120,21 @@ class GossipTest {
     }
 
     @Test
+    void delayedReportOfAnEndedProcessIsNotTakenForACopy() {
+        RunHistory first = RunHistory.NONE.then(1, new HybridTimestamp(10));
+        MemberTable before = MemberTable.EMPTY.withRuns(B, first);
+        connect();
+        receive(hello(B, report(1).addMembers(Frames.entry(B, before.get(B)))));
+        a.gossip.merge(TestNode.at(1), before.withRuns(B, first.then(2, new HybridTimestamp(20))));
+        a.driver.clear();
+
+        receive(framed(report(2).addMembers(Frames.entry(C, ClusterMember.UNKNOWN))));
+
+        assertThat(a.driver.closed).containsExactly(link);
+        assertThat(a.driver.written).isEmpty();
+    }
+
+    @Test
     void strangerCannotTakeTheNameOfANode() {
         connect();
         receive(Frames.rejection(RejectionFrame.Code.NAME_TAKEN, "another node is running"));

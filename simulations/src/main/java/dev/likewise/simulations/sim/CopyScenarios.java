@@ -151,6 +151,23 @@ final class CopyScenarios extends Scenarios {
         requireNoEffect(copies);
     }
 
+    @Script("a damaged snapshot starts beside its node")
+    void damagedCopy() {
+        startAndLike(2);
+        List<SimNode> copies = startLater(snapshotsOf(0), false, 0);
+        SimNode copy = copies.get(0);
+        copy.damage.inflict(DiskDamage.Kind.FOUND);
+        cluster.run(LIMIT_MILLIS);
+        cluster.require(
+                "the copy finds the damage", copy.process().membershipStatus().obstacle() == Obstacle.DAMAGED);
+        cluster.require(
+                "no member is reported as damaged",
+                cluster.world.nodes.stream()
+                        .allMatch(node ->
+                                node.process().membershipStatus().damaged().isEmpty()));
+        requireNoEffect(copies);
+    }
+
     @Script("a current copy reaches one region while its node reaches another, and an operator ends the conflict")
     void copySplitsTheCluster() {
         startWithDisasters(Plan.faultFree(4));

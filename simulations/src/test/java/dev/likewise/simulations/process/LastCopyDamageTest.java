@@ -165,6 +165,39 @@ class LastCopyDamageTest {
         }
     }
 
+    @Test
+    void damagedNodeOutlivesAPeerThatWasRestoredFromAnOlderBackup() throws Exception {
+        List<NodeProcess> both = List.of(us, eu);
+        both.forEach(node -> node.start(both));
+        both.forEach(NodeProcess::awaitReady);
+        like(eu);
+        shell("likewise backup monday --to " + home + " --yes --admin " + eu.adminUrl());
+        unlikeAndPurge(eu, us);
+        us.stop();
+        eu.stop();
+        Files.move(eu.data(), home.resolve("lost"));
+        shell("likewise restore " + home.resolve("monday") + " --yes --data " + eu.data());
+        Files.delete(us.data().resolve("db/CURRENT"));
+
+        both.forEach(node -> node.start(both));
+        await().untilAsserted(() -> assertThat(health(us).toString())
+                .contains("A node with other data is running as eu/")
+                .doesNotContain("repair the network. It then rebuilds"));
+        String restore = advice(us, " restore " + us.data());
+        us.stop();
+        shell(restore + " --yes");
+        us.start(both);
+        await().until(() ->
+                both.stream().allMatch(node -> health(node).toString().contains("choose the side to keep")));
+        assertThatThrownBy(() -> join(us, eu)).hasMessageContaining("--force");
+        join(eu, us);
+
+        for (NodeProcess node : both) {
+            await().ignoreExceptions().until(() -> client.like(node.url(), "other", "ann"));
+            assertThat(client.count(node.url(), "p")).contains((long) LIKES - UNLIKES);
+        }
+    }
+
     /** The node runs on a copy from before the unlikes, and has quarantined the store that purged them. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -213,6 +246,12 @@ class LastCopyDamageTest {
         }
         await().untilAsserted(() -> assertThat(health(node).required("issues"))
                 .allMatch(issue -> issue.path("alert").asText().matches("Likewise(LatencyHigh|ErrorBudgetFast)")));
+    }
+
+    private void join(NodeProcess node, NodeProcess side) throws IOException {
+        String cluster =
+                get(side.adminUrl() + "/v1/admin/status").required("cluster_id").asText();
+        shell("likewise cluster join " + cluster + " --yes --admin " + node.adminUrl());
     }
 
     private void like(NodeProcess node) throws Exception {

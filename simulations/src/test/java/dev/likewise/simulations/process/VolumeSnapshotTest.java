@@ -134,6 +134,10 @@ class VolumeSnapshotTest extends TwoRegions {
 
         copy.start(both);
         awaitHealth(copy, "runs on a copy of a member's store");
+        advice(copy, "cluster join");
+        assertThat(admin(copy, "health").required("issues"))
+                .filteredOn(issue -> command(issue, "cluster join").isPresent())
+                .allMatch(issue -> issue.toString().contains("runs on a copy of a member's store"));
         followAdvice(copy, "cluster join");
 
         awaitCount(90, copy, eu);

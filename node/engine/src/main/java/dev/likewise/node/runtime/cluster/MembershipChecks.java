@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Explains a node's {@link MembershipStatus} to operators.
@@ -35,12 +36,18 @@ record MembershipChecks(
     /** Returns one issue for each cluster with which the node has a conflict. */
     List<HealthIssue> conflicts() {
         return membership.conflicts().stream()
+                .filter(conflict -> !isExplainedByObstacle(conflict))
                 .collect(Collectors.groupingBy(
                         conflict -> conflict.cluster() + " " + conflict.kind(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(this::conflict)
                 .toList();
+    }
+
+    /** A copy reports one issue, so that nobody reads the advice to join before learning what the node is. */
+    private boolean isExplainedByObstacle(Conflict conflict) {
+        return membership.obstacle() == MembershipStatus.Obstacle.COPY && conflict.kind() == Conflict.Kind.OWN_IS_COPY;
     }
 
     private HealthIssue conflict(List<Conflict> all) {
@@ -72,12 +79,7 @@ record MembershipChecks(
                 ? cause
                 : cause + " Only if both sides serve the same users, choose the side to keep, and run"
                         + " 'likewise cluster join' with its id on each node of the other side.";
-        List<Step> steps = all.stream()
-                .filter(this::advisesJoining)
-                .min(Comparator.comparing(Conflict::undoesRemovals))
-                .map(this::joinStep)
-                .stream()
-                .toList();
+        List<Step> steps = joinStep(all.stream()).stream().toList();
         return all.stream().anyMatch(conflict -> conflict.isSerious())
                 ? Alert.CLUSTER_CONFLICT.issue(List.of(node), detail, steps, node)
                 : Notice.STRANGER.issue(node, detail, steps);
@@ -89,6 +91,13 @@ record MembershipChecks(
                 && !(conflict.undoesRemovals()
                         && membership.obstacle() == MembershipStatus.Obstacle.NO_DONOR
                         && new DataFiles(data).oldestUnrecovered().isPresent());
+    }
+
+    private Optional<Step> joinStep(Stream<Conflict> conflicts) {
+        return conflicts
+                .filter(this::advisesJoining)
+                .min(Comparator.comparing(Conflict::undoesRemovals))
+                .map(this::joinStep);
     }
 
     private Step joinStep(Conflict conflict) {
@@ -107,16 +116,7 @@ record MembershipChecks(
         }
         return switch (membership.obstacle()) {
             case NONE -> Optional.empty();
-            case COPY ->
-                Optional.of(notWritable(
-                        "runs on a copy of a member's store, such as a volume snapshot",
-                        "",
-                        Danger.SAFE,
-                        "The cluster rejects it, and is not affected.",
-                        "Stop it, unless it is to replace a lost member. To test its data, make it a separate cluster, and"
-                                + " start it without --peer.",
-                        List.of(restoreStep("to test it", data)),
-                        "a-node-runs-on-a-copy"));
+            case COPY -> Optional.of(copy());
             case OTHER_CLUSTER ->
                 Optional.of(notWritable(
                         "has founded cluster " + cluster() + ", but its peers are in another",
@@ -136,7 +136,7 @@ record MembershipChecks(
                         "Its store may be the last complete copy, so the node keeps it.",
                         awaited.isEmpty()
                                 ? "It continues as soon as another member accepts writes and has verified its files."
-                                : "Start " + awaited + ", or repair the network.",
+                                : adviceOnAwaited(),
                         membership.awaited().stream()
                                 .map(member -> machine.likewise(
                                         "only if the disk of " + member.fullName()
@@ -156,6 +156,33 @@ record MembershipChecks(
                         List.of(),
                         "two-nodes-have-the-same-name"));
         };
+    }
+
+    private HealthIssue copy() {
+        Optional<Step> join = joinStep(membership.conflicts().stream().filter(this::isExplainedByObstacle));
+        return notWritable(
+                "runs on a copy of a member's store, such as a volume snapshot",
+                "",
+                Danger.SAFE,
+                "The cluster rejects it, and is not affected.",
+                "Stop it, unless it is to replace a lost member. Joining would add its writes to the cluster. To test its"
+                        + " data, make it a separate cluster, and start it without --peer.",
+                Stream.concat(Stream.of(restoreStep("to test it", data)), join.stream())
+                        .toList(),
+                "a-node-runs-on-a-copy");
+    }
+
+    /** Says how to reach the awaited members. A node may be running in the place of one, for example after a restore. */
+    private String adviceOnAwaited() {
+        List<ReplicaId> replaced = membership.awaited().stream()
+                .filter(member -> membership.conflicts().stream()
+                        .anyMatch(conflict ->
+                                conflict.dialed() && conflict.peer().fullName().equals(member.fullName())))
+                .toList();
+        return replaced.isEmpty()
+                ? "Start " + names(membership.awaited()) + ", or repair the network."
+                : "A node with other data is running as " + names(replaced) + ". Start " + names(membership.awaited())
+                        + " on the original disk, if that still exists.";
     }
 
     private HealthIssue noRoom(String reason) {
@@ -195,7 +222,7 @@ record MembershipChecks(
                     "If the node that it has met continues with its data, join that node, which adds the writes that are"
                             + " readable here. Otherwise restore its data directory, as the runbook shows.";
         } else if (!awaited.isEmpty()) {
-            advice = "Start " + awaited + ", or repair the network. It then rebuilds itself from an intact member.";
+            advice = adviceOnAwaited() + " It then rebuilds itself from an intact member.";
             steps = restoreSteps("only if the disk of " + awaited + " is permanently lost");
         } else if (!membership.damaged().isEmpty()) {
             advice = "No member has an intact copy. Restore one node only, and then join it from the others. With"
@@ -242,9 +269,7 @@ record MembershipChecks(
             advice = "The store of " + names(membership.damaged())
                     + " is damaged. Follow 'likewise status' there, and then join the cluster that results.";
         } else {
-            advice = (awaited.isEmpty()
-                            ? "Give it a running --peer that has the data."
-                            : "Start " + awaited + ", or repair the network.")
+            advice = (awaited.isEmpty() ? "Give it a running --peer that has the data." : adviceOnAwaited())
                     + " If no active member has the data, waiting does not help: restore the newest quarantined store or backup"
                     + " on one node only.";
         }

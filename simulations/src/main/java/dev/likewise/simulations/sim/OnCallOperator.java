@@ -130,15 +130,26 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         }
     }
 
-    /** Where no node gives advice about two clusters, keeps the one that has purged more, as the runbook says. */
+    /** Where no node gives advice about a conflict, keeps the side that has purged more, as the runbook says. */
     private void chooseSide(List<SimNode> members) {
         members.stream()
                 .flatMap(node -> node.process().membershipStatus().conflicts().stream()
-                        .filter(conflict -> conflict.kind() == Conflict.Kind.OTHER_CLUSTER && isIntended(conflict))
+                        .filter(conflict -> isIntended(conflict)
+                                && (conflict.kind() == Conflict.Kind.OTHER_CLUSTER
+                                        || blamesTheOtherSide(node, conflict)))
                         .map(conflict -> Map.entry(node, conflict)))
                 .min(Map.Entry.comparingByValue(Comparator.comparing(Conflict::undoesRemovals)
                         .thenComparing(conflict -> conflict.cluster().toString())))
                 .ifPresent(choice -> join(choice.getKey(), choice.getValue()));
+    }
+
+    /** If two branches began on the same state, each side takes the other for the copy. The first node's side is kept. */
+    private boolean blamesTheOtherSide(SimNode node, Conflict conflict) {
+        SimNode first = world.disasters.members().get(0);
+        return conflict.kind() == Conflict.Kind.PEER_IS_COPY
+                && conflict.peer().equals(first.id)
+                && first.process().membershipStatus().conflicts().stream()
+                        .anyMatch(other -> other.peer().equals(node.id) && other.kind() == Conflict.Kind.PEER_IS_COPY);
     }
 
     private void join(SimNode node, Conflict conflict) {

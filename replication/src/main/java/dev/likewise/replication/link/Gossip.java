@@ -73,7 +73,7 @@ public final class Gossip {
     /** The addresses of cells that have left in a split. The {@code peer} setting may still list them. */
     private final Set<String> separatedAddresses = new TreeSet<>();
 
-    /** The former addresses that this node has yet to try. It dials them before any other. */
+    /** The addresses to dial once. At first these are the former addresses, which come before any other. */
     private final Set<String> untried = new TreeSet<>();
 
     private OptionalLong firstDialTicks = OptionalLong.empty();
@@ -298,7 +298,15 @@ public final class Gossip {
                 members.claim(peer, wallTime(now));
                 redialWith(now, link, members.table());
             }
-            case WAIT -> drop(now, link, Handshake.waiting(own, peer, facts));
+            case WAIT -> {
+                drop(now, link, Handshake.waiting(own, peer, facts));
+                if (facts.contains(Fact.UNVERIFIED) && own.members().isRetired(peer.id())) {
+                    // Only dialing verifies it, and retired members are not dialed otherwise.
+                    own.members().get(peer.id()).gossip().stream()
+                            .filter(address -> !isConnected(address))
+                            .forEach(untried::add);
+                }
+            }
             case RETIRE ->
                 retireSelf(now, Handshake.explain(decision, own, peer).reason());
             case REBUILD -> link.donor = Optional.of(peer);

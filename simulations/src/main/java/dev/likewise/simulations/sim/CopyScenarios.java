@@ -216,6 +216,23 @@ final class CopyScenarios extends Scenarios {
         cluster.require("no store is given up", cluster.counter(Counter.REBOOTSTRAPS) == 0);
     }
 
+    @Script("a node is retired while it is down, and returns to a peer whose settings do not list it")
+    void retiredNodeReturnsUnlisted() {
+        startAndLike(2);
+        SimNode stayed = cluster.world.node(0);
+        SimNode retired = cluster.world.node(1);
+        retired.stop();
+        cluster.retire(0, retired.id);
+        cluster.run(1_000);
+        stayed.stop();
+        stayed.peers = List.of();
+        stayed.boot();
+        retired.peers = List.of(SimNode.addressOf(0));
+        retired.boot();
+        await("the node is rebuilt", () -> cluster.counter(Counter.REBOOTSTRAPS) == 1);
+        convergeUnattended(2);
+    }
+
     @Script("all machines are reverted in place, to snapshots from different times")
     void allMachinesReverted() {
         startAndLike(3);

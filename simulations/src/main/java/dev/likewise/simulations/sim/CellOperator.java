@@ -225,7 +225,10 @@ final class CellOperator {
                 rehearseRecovery(node, node.id, gateway);
             });
         }
-        gateway.tick();
+        // No machine may be spare, and a gateway does not start without a cell-url.
+        if (!gateway.configured.isEmpty()) {
+            gateway.tick();
+        }
         return gateway;
     }
 

@@ -36,6 +36,7 @@ final class CellSimulation extends Simulation {
     final CellOperator cells;
     final CellErasures erasures = new CellErasures(world);
     private final ClumsyOperator operator;
+    private boolean isInstalled;
     private final SeededRandom random;
 
     CellSimulation(Plan plan, Mutation mutation, SeededRandom random, boolean traced) {
@@ -84,7 +85,15 @@ final class CellSimulation extends Simulation {
     @Override
     void run() {
         world.network.heal();
+        // A node that never stops crashing may never complete its initial sync.
+        world.time.afterMillis(world.plan.faultPhaseMillis(), () -> {
+            if (!isInstalled) {
+                world.crashes.heal();
+            }
+        });
         install(operator.firstCells());
+        isInstalled = true;
+        world.crashes.followPlan();
         world.network.degrade();
         Plan.Work work = world.plan.work();
         for (int i = 0; i < work.taps(); i++) {

@@ -60,6 +60,11 @@ final class CrashInjector {
     CrashInjector(World world, SeededRandom random) {
         this.world = world;
         this.random = random;
+        followPlan();
+    }
+
+    /** Crashes nodes at the rates of the plan, as at the beginning. */
+    void followPlan() {
         int perMille = world.plan.faults().pointPerMille();
         int rarePerMille = Math.max(perMille, world.plan.faults().rarePointPerMille());
         decision = (node, point, activity) ->

@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.RunHistory;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.link.MembershipStatus;
 import dev.likewise.replication.replica.Input;
@@ -92,7 +93,8 @@ final class IdentityInvariants {
                     && world.checker instanceof DisasterInvariants disasters
                     && !other.isInAccidentalCluster()
                     && !disasters.mayBeOutdated(other)
-                    && !disasters.isSuspect(node)) {
+                    && !disasters.isSuspect(node)
+                    && !haveAcceptedDifferentCopies(node, other)) {
                 throw new InvariantViolation(
                         "with an intact member, damage is repaired without an operator",
                         node,
@@ -100,6 +102,18 @@ final class IdentityInvariants {
                         other.id + " is intact");
             }
         }
+    }
+
+    /** Such nodes are in conflict with or without damage, and a rebuild would merge a copy's writes unasked. */
+    private boolean haveAcceptedDifferentCopies(SimNode node, SimNode other) {
+        return world.duplicated.stream().anyMatch(replica -> {
+            RunHistory own = node.store().members().get(replica).runs();
+            RunHistory theirs = other.store().members().get(replica).runs();
+            return own.current() != 0
+                    && theirs.current() != 0
+                    && own.endOf(theirs.current()).isEmpty()
+                    && theirs.endOf(own.current()).isEmpty();
+        });
     }
 
     /** Checks a node that has just been replaced. A disk that was lost or damaged since it retired may be its donor's. */

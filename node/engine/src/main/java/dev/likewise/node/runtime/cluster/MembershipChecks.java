@@ -63,7 +63,7 @@ record MembershipChecks(
                         + ". If they are meant to be separate, as a backup test or staging is, remove the --peer that"
                         + " connects them and restart that node.";
             case PEER_IS_COPY ->
-                "This node has met " + peers + ", whose data comes from an older copy of a member's store,"
+                "This node has met " + peers + ", whose data comes from another copy of a member's store,"
                         + " such as a volume snapshot. If that was started as a test, stop it.";
             case OWN_IS_COPY ->
                 "This node has met " + peers

@@ -594,7 +594,10 @@ public final class Gossip {
             }
         }
         region.tick(now);
-        Optional<Successor> lastCopy = isRetired() ? planner.lastCopy(own()) : Optional.empty();
+        // A configured peer may be a member that this node does not know, and may have a better store.
+        Optional<Successor> lastCopy = isRetired() && dialer.targets().stream().allMatch(PeerDialer.Target::isTried)
+                ? planner.lastCopy(own())
+                : Optional.empty();
         lastCopy.ifPresentOrElse(successor -> replaceWith(now, successor), () -> dial(now));
     }
 

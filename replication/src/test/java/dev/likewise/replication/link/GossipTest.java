@@ -27,6 +27,7 @@ import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.Message;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -132,6 +133,20 @@ class GossipTest {
 
         assertThat(a.driver.closed).containsExactly(link);
         assertThat(a.driver.written).isEmpty();
+    }
+
+    @Test
+    void retiredNodeTriesItsPeersBeforeItContinuesAsTheLastCopy() {
+        TestNode alone = TestNode.of("b", "there:1");
+        alone.gossip.retire(TestNode.at(0), alone.id);
+
+        alone.gossip.tick(TestNode.at(1));
+        assertThat(alone.driver.successors).isEmpty();
+
+        LongStream.range(1, alone.gossip.nextLinkId())
+                .forEach(dialed -> alone.gossip.closed(TestNode.at(2), dialed, "connection refused"));
+        alone.gossip.tick(TestNode.at(3));
+        assertThat(alone.driver.successors).hasSize(1);
     }
 
     @Test

@@ -45,9 +45,11 @@ record MembershipChecks(
                 .toList();
     }
 
-    /** A copy reports one issue, so that nobody reads the advice to join before learning what the node is. */
+    /** A copy is advised to join in the issue that says what it is, so that nobody reads that advice first. */
     private boolean isExplainedByObstacle(Conflict conflict) {
-        return membership.obstacle() == MembershipStatus.Obstacle.COPY && conflict.kind() == Conflict.Kind.OWN_IS_COPY;
+        return membership.obstacle() == MembershipStatus.Obstacle.COPY
+                && conflict.kind() == Conflict.Kind.OWN_IS_COPY
+                && conflict.shouldJoin();
     }
 
     private HealthIssue conflict(List<Conflict> all) {

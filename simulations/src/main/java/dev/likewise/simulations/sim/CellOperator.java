@@ -332,6 +332,10 @@ final class CellOperator {
                             .findFirst()
                             .orElse(backup.cluster()));
         }
+        // Every restore founds a cluster. Without a cell map, that is the same as one that --init has founded.
+        if (stateOf(node).isNone()) {
+            founded.add(node.cluster());
+        }
         restart(node, cell, onlyMember ? List.of() : machinesOf(cell));
     }
 

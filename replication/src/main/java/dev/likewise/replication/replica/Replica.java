@@ -302,7 +302,7 @@ public final class Replica implements Stepper {
     }
 
     private boolean mayPurge() {
-        return rules.mayPurge(isPending() || retired.isPending(), allPeersContacted);
+        return rules.mayPurge(isPending() || retired.isPending(), allPeersContacted, members.isRetired(self));
     }
 
     private void merged(StepState step, SnapshotHeads.Head head) {

@@ -224,9 +224,10 @@ class Rules {
      *
      * @param pending whether a snapshot or a derivation of counter entries is in progress
      * @param allPeersContacted whether this node has contacted all configured peers
+     * @param isRetired whether this replica is retired, so that its successor has to recover its tombstones
      */
-    boolean mayPurge(boolean pending, boolean allPeersContacted) {
-        return !pending && allPeersContacted;
+    boolean mayPurge(boolean pending, boolean allPeersContacted, boolean isRetired) {
+        return !pending && allPeersContacted && !isRetired;
     }
 
     /** Whether tombstones wait for anti-entropy. They do unless they are configured to expire between two passes. */

@@ -221,14 +221,20 @@ public enum BrokenRule {
     }),
     PURGE_WHILE_PENDING(new Rules() {
         @Override
-        boolean mayPurge(boolean pending, boolean allPeersContacted) {
-            return allPeersContacted;
+        boolean mayPurge(boolean pending, boolean allPeersContacted, boolean isRetired) {
+            return allPeersContacted && !isRetired;
         }
     }),
     PURGE_BEFORE_ALL_MET(new Rules() {
         @Override
-        boolean mayPurge(boolean pending, boolean allPeersContacted) {
-            return !pending;
+        boolean mayPurge(boolean pending, boolean allPeersContacted, boolean isRetired) {
+            return !pending && !isRetired;
+        }
+    }),
+    PURGE_WHILE_RETIRED(new Rules() {
+        @Override
+        boolean mayPurge(boolean pending, boolean allPeersContacted, boolean isRetired) {
+            return !pending && allPeersContacted;
         }
     }),
     /** Trusts a member that has not yet connected to all of its own peers. */

@@ -44,6 +44,7 @@ enum ReplicaMutation implements Mutation {
     PURGE_WITH_UNAPPLIED_DELTAS(BrokenRule.PURGE_WITH_UNAPPLIED_DELTAS, Detector.seeds(80)),
     PURGE_WHILE_PENDING(BrokenRule.PURGE_WHILE_PENDING, Detector.scenario("purge-during-a-snapshot")),
     PURGE_BEFORE_ALL_MET(BrokenRule.PURGE_BEFORE_ALL_MET, Detector.seeds(200)),
+    PURGE_WHILE_RETIRED(BrokenRule.PURGE_WHILE_RETIRED, Detector.scenario("unlike-ages-before-a-join")),
     PURGE_BEFORE_MEMBERS_MET(
             BrokenRule.PURGE_BEFORE_MEMBERS_MET, Detector.scenario("join-before-bootstrap-nodes-connect")),
     OLDER_DONOR_ACCEPTED(BrokenRule.OLDER_DONOR_ACCEPTED, Detector.scenario("sibling-joins-an-older-copy")),

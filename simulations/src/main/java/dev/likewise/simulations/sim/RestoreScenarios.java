@@ -192,6 +192,26 @@ final class RestoreScenarios extends Scenarios {
         convergeTo(2);
     }
 
+    @Script("an unlike becomes old enough to be purged while its node waits for the donor that it was told to join")
+    void unlikeAgesBeforeAJoin() {
+        startWithDisasters(trimmedAndPurged(2, 50));
+        likeEverywhere("x");
+        SimNode node = cluster.world.node(0);
+        cluster.isolate(0);
+        cluster.retire(0, cluster.world.node(1).id);
+        cluster.retire(1, node.id);
+        cluster.healLinks();
+        await(
+                "node 0 reports the conflict",
+                () -> !node.process().membershipStatus().conflicts().isEmpty());
+        cluster.unlike(0, "x");
+        cluster.run(100);
+        cluster.isolate(0);
+        node.process().join(node.cluster(), true);
+        cluster.run(600);
+        convergeUnattended(0);
+    }
+
     /** Has a node and the next one purge a new tombstone. */
     private void raiseHorizon(int node) {
         cluster.unlike(node, "other");

@@ -28,6 +28,9 @@
 {{- define "likewise.gatewaySettings" -}}
 {{- $urls := list }}
 {{- range $cell, $nodes := .Values.gateway.cells }}
+  {{- if has $cell (list "true" "false") }}
+    {{- fail (printf "gateway.cells: YAML has read a name such as n or no as %s (expected: the name in quotes)" $cell) }}
+  {{- end }}
   {{- range $nodes }}
     {{- $urls = append $urls (printf "%s=%s" $cell (contains "://" . | ternary . (printf "%s://%s" (include "likewise.adminScheme" $) .))) }}
   {{- end }}
@@ -64,10 +67,10 @@
   {{- if hasKey $own $name }}
     {{- fail (printf "settings.%s: the chart sets it itself, see values.yaml" $name) }}
   {{- end }}
-  {{- $_ := set $own $name $value }}
+  {{- $_ := set $own $name (include "likewise.settingValues" (dict "name" $name "value" $value) | fromJsonArray) }}
 {{- end }}
 {{- $auth := toString $own.auth }}
-{{- $keysUrl := get $own "jwt-jwks-url" | default (and (get $own "jwt-audience") (get $own "jwt-issuer")) }}
+{{- $keysUrl := get $values.settings "jwt-jwks-url" | default (and (get $own "jwt-audience") (get $values.settings "jwt-issuer")) }}
 {{- $fetchesKeys := regexMatch "^https?://" (toString $keysUrl) }}
 {{- if and $fetchesKeys (not (hasKey $own "data")) (not (hasKey $own "jwt-cache-file")) }}
   {{- $_ := set $own "jwt-cache-file" "/tmp/provider-keys" }}
@@ -83,10 +86,26 @@
 {{- end }}
 {{- range $name, $value := $own }}
   {{- range kindIs "slice" $value | ternary $value (list $value) }}
-    {{- if not (kindIs "invalid" .) }}
-      {{- /* Without toJson, a million would become 1e+06. */}}
-- {{ printf "--%s=%s" $name (kindIs "string" . | ternary . (toJson .)) | quote }}
-    {{- end }}
+- {{ printf "--%s=%s" $name . | quote }}
   {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The .value of the setting .name, as a JSON array of the strings from which the process gets exactly that value. */}}
+{{- define "likewise.settingValues" -}}
+{{- $booleans := list "access-log" "chaos" "insecure" "jwt-allow-anonymous" "private-reads" }}
+{{- $numbers := list "connections-max" "disk-free-percent-min" "duplicate-posts" "log-retention-bytes" "memory-budget" "rate-address" "rate-comments" "rate-new-posts" "rate-user" "rate-views" "rate-visitors" "shards" "spread" "visitor-work-bits" "writers" }}
+{{- $texts := list }}
+{{- range kindIs "slice" .value | ternary (.value | default (list "")) (list .value) }}
+  {{- if kindIs "string" . }}
+    {{- /* Kubernetes expands $(NAME) and $$ in arguments. */}}
+    {{- $texts = append $texts (replace "$" "$$" . | replace "$$(POD)" "$(POD)") }}
+  {{- else if or (kindIs "int64" .) (and (kindIs "bool" .) (has $.name $booleans)) (and (kindIs "float64" .) (has $.name $numbers)) }}
+    {{- /* Without toJson, a million would become 1e+06. Only --set makes an int64, which is exact. */}}
+    {{- $texts = append $texts (toJson .) }}
+  {{- else if not (kindIs "invalid" .) }}
+    {{- fail (printf "settings.%s: YAML has read this value as %s (expected: the value in quotes, or --set-string)" $.name (toJson .)) }}
+  {{- end }}
+{{- end }}
+{{- toJson $texts }}
 {{- end }}

@@ -35,7 +35,7 @@ import picocli.CommandLine.Unmatched;
             "  --cell-token-file FILE   the token for the nodes' admin ports",
             "  --http H:P               the public port's address (default: 127.0.0.1:8080)",
             "  --admin H:P              the admin port's address (default: 127.0.0.1:7080)",
-            "  --config FILE            a properties file with settings",
+            "  --config FILE            a file of name=value lines",
             "",
             "docs/reference/configuration.md lists all settings. The command line overrides"
                     + " the environment (LIKEWISE_NAME), which overrides the file."

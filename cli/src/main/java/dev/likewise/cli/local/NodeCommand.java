@@ -43,7 +43,7 @@ import picocli.CommandLine.Unmatched;
             "  --admin H:P      the admin port's address (default: 127.0.0.1:7080)",
             "  --gossip H:P     the gossip port's address (default: 127.0.0.1:9080)",
             "  --peer H:P       gossip address of another node; may be given several times",
-            "  --config FILE    a properties file with settings",
+            "  --config FILE    a file of name=value lines",
             "",
             "docs/reference/configuration.md lists all settings. The command line overrides"
                     + " the environment (LIKEWISE_NAME), which overrides the file."
@@ -144,9 +144,9 @@ public final class NodeCommand extends BaseCommand {
         }
     }
 
-    /** A line of a properties file. A setting without a value becomes a comment. */
+    /** A line of a settings file. A setting without a value becomes a comment. */
     private static String property(String name, String value) {
-        return value.isEmpty() ? "# " + name + "=" : name + "=" + value.replace("\\", "\\\\");
+        return value.isEmpty() ? "# " + name + "=" : name + "=" + value;
     }
 
     private void run(NodeConfig config, Output output) {

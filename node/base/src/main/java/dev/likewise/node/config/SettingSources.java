@@ -1,19 +1,12 @@
 package dev.likewise.node.config;
 
 import dev.likewise.common.EditDistance;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -37,6 +30,12 @@ final class SettingSources {
     private static final Pattern SERVICE_VARIABLES =
             Pattern.compile(PREFIX + "([A-Z0-9_]+_)?(SERVICE_(HOST|PORT.*)|PORT(_[0-9]+_(TCP|UDP|SCTP).*)?)");
 
+    /** Only a shell removes quotes. The settings file and Docker's --env-file keep them. */
+    private static final Pattern QUOTED = Pattern.compile("\\s*([\"']).*\\1\\s*");
+
+    /** The character that Java substitutes for bytes that it cannot decode. */
+    private static final String UNDECODABLE = "\uFFFD";
+
     private final Map<String, SettingItem> items;
     final Map<String, RawValue> given = new TreeMap<>();
 
@@ -57,7 +56,10 @@ final class SettingSources {
         });
         new TreeMap<>(environment).forEach(this::addVariable);
         List<String> file = flags.getOrDefault(CONFIG, List.of());
-        Optional.ofNullable(file.isEmpty() ? environment.get(PREFIX + "CONFIG") : file.get(file.size() - 1))
+        if (flags.containsKey(CONFIG) && file.size() != 1) {
+            throw new IllegalArgumentException("config: " + file.size() + " files are given (expected: one)");
+        }
+        Optional.ofNullable(file.isEmpty() ? environment.get(PREFIX + "CONFIG") : file.get(0))
                 .ifPresent(name -> addFile(Path.of(name)));
     }
 
@@ -82,24 +84,17 @@ final class SettingSources {
     }
 
     private void addFile(Path file) {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "config: '" + file + "' cannot be read, " + reason(e) + " (expected: a properties file)", e);
-        }
-        for (String name : properties.stringPropertyNames()) {
-            add(name, List.of(properties.getProperty(name)), file.toString());
-        }
-    }
-
-    /** Describes the cause, because the message of these exceptions is often only the file name. */
-    private static String reason(Exception e) {
-        if (e instanceof NoSuchFileException) {
-            return "as there is no such file";
-        }
-        return e instanceof AccessDeniedException ? "as permission is denied" : e.getMessage();
+        SettingsFile.read(file).forEach((name, values) -> {
+            // Templates such as ${PEERS:-} produce an empty variable where their author means none.
+            RawValue earlier = given.get(name);
+            if (earlier != null
+                    && earlier.origin().startsWith(PREFIX)
+                    && earlier.values().get(0).isBlank()) {
+                throw new IllegalArgumentException(name + ": the empty " + earlier.origin() + " would override " + file
+                        + " (expected: unset the variable, or remove the line)");
+            }
+            add(name, values, file.toString());
+        });
     }
 
     private boolean isKnown(String name) {
@@ -111,7 +106,19 @@ final class SettingSources {
             throw new IllegalArgumentException(
                     "setting '" + name + "' in " + origin + " is not known (expected: " + suggestionFor(name) + ")");
         }
+        values.forEach(value -> requireIntact(name, value, origin));
         given.putIfAbsent(name, new RawValue(values, origin));
+    }
+
+    /** Rejects a value that is valid for some settings, but is not what its author meant. */
+    private static void requireIntact(String name, String value, String origin) {
+        String given = name + ": " + value + " in " + origin;
+        if (QUOTED.matcher(value).matches()) {
+            throw new IllegalArgumentException(given + " (expected: no quotes, which would be part of the value)");
+        }
+        if (value.contains(UNDECODABLE)) {
+            throw new IllegalArgumentException(given + " (expected: text in UTF-8, and a UTF-8 locale)");
+        }
     }
 
     private String suggestionFor(String name) {

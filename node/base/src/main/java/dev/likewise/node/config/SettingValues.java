@@ -115,8 +115,8 @@ final class SettingValues {
                     .toList();
         }
         if (given.values().size() > 1) {
-            throw new IllegalArgumentException(
-                    item.name() + ": given " + given.values().size() + " times (expected: once)");
+            throw new IllegalArgumentException(item.name() + ": given "
+                    + given.values().size() + " times in " + given.origin() + " (expected: once)");
         }
         return List.of(parse(item, given.values().get(0), given.origin()));
     }

@@ -97,7 +97,7 @@ certManager:
     extraSpec: {}
 
 # Any setting of docs/reference/configuration.md that the chart does not set itself. A list repeats the setting, and null removes
-# it.
+# it. Put quotes around a text that YAML would read as a number or a boolean, like "off". $(POD) stands for the pod's name.
 settings:
   # Add those that you use: comments, relations, sample, trending, viewers. Give every release the same list.
   features: [likes]
@@ -129,6 +129,9 @@ gossip:
   # connects to a specific node. Point the DNS name POD.DOMAIN at that service.
   domain: ""
   serviceType: LoadBalancer
+  # The load balancers are internal, and admit private addresses. To gossip over the internet instead, list the
+  # addresses from which all regions connect, like [192.0.2.0/28].
+  publicFrom: []
   # $(POD) stands for the pod's name, as in external-dns.alpha.kubernetes.io/hostname: $(POD).eu.likewise.example.
   annotations: {}
   extraSpec: {}

@@ -107,3 +107,15 @@ annotations: {{- toYaml . | nindent 2 }}
   (and $s3.region (printf "--s3-region=%s" $s3.region))
   (and $s3.pathStyle "--s3-path-style") | compact | toJson }}
 {{- end }}
+
+{{/* Kubernetes has no field for an internal load balancer. Each cloud ignores the annotations of the others. */}}
+{{- define "likewise.internalAnnotations" -}}
+service.beta.kubernetes.io/aws-load-balancer-internal: "true"
+service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+service.beta.kubernetes.io/azure-load-balancer-internal: "true"
+networking.gke.io/load-balancer-type: Internal
+networking.gke.io/internal-load-balancer-allow-global-access: "true"
+service.beta.kubernetes.io/oci-load-balancer-internal: "true"
+service.beta.kubernetes.io/openstack-internal-load-balancer: "true"
+service.beta.kubernetes.io/alibaba-cloud-loadbalancer-address-type: intranet
+{{- end }}

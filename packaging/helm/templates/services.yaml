@@ -41,12 +41,20 @@ spec:
 {{- range until (int .Values.replicas) }}
 {{- $pod := printf "%s-%d" (include "likewise.fullname" $) . }}
 {{- $annotations := $.Values.gossip.annotations | default dict | toJson | replace "$(POD)" $pod | fromJson }}
+{{- $spec := dict "type" $.Values.gossip.serviceType }}
+{{- if eq $spec.type "LoadBalancer" }}
+  {{- $private := list "10.0.0.0/8" "172.16.0.0/12" "192.168.0.0/16" "100.64.0.0/10" }}
+  {{- $_ := set $spec "loadBalancerSourceRanges" ($.Values.gossip.publicFrom | default $private) }}
+  {{- if not $.Values.gossip.publicFrom }}
+    {{- $annotations = merge $annotations (include "likewise.internalAnnotations" . | fromYaml) }}
+  {{- end }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Service
 metadata: {{- include "likewise.metadata" (dict "root" $ "name" (printf "%s-gossip" $pod) "annotations" $annotations) | nindent 2 }}
 spec:
-  {{- mergeOverwrite (dict "type" $.Values.gossip.serviceType) ($.Values.gossip.extraSpec | default dict) | toYaml | nindent 2 }}
+  {{- mergeOverwrite $spec ($.Values.gossip.extraSpec | default dict) | toYaml | nindent 2 }}
   publishNotReadyAddresses: true
   selector:
     {{- $selector | nindent 4 }}

@@ -6720,7 +6720,7 @@ components:
           description: The position of a like's reaction in the setting `reactions`. Absent for the first reaction.
           type: integer
           minimum: 0
-          maximum: 31
+          maximum: 15
     ImportOutcomes:
       type: object
       required: [outcomes]

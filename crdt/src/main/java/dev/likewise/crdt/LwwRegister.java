@@ -24,6 +24,9 @@ public record LwwRegister(Stamp stamp, boolean present, Credits credits, HybridT
     /** The number of kinds, which are numbered from 0. A kind is the reaction of a like or the status of a comment. */
     public static final int KINDS = 32;
 
+    /** The number of kinds that a reaction can have. The highest bit of the kind is reserved. */
+    public static final int REACTIONS_MAX = KINDS / 2;
+
     /** The register of a key that has never been written: absent, without credits, and older than every write. */
     public static final LwwRegister NEVER = new LwwRegister(Stamp.NEVER, false, Credits.NONE);
 

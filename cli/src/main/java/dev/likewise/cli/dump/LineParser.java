@@ -193,7 +193,7 @@ final class LineParser {
     }
 
     private static int count(Row row, Role role) {
-        int max = role == Role.REACTION_KIND ? LwwRegister.KINDS - 1 : LwwRegister.WEIGHT_MAX;
+        int max = role == Role.REACTION_KIND ? LwwRegister.REACTIONS_MAX - 1 : LwwRegister.WEIGHT_MAX;
         Matcher count = COUNT.matcher(row.get(role));
         if (!count.matches() || Integer.parseInt(count.group(1)) > max) {
             throw new IllegalArgumentException(

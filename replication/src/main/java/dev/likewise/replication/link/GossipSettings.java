@@ -13,7 +13,8 @@ import java.util.TreeMap;
  * @param build this node's software; both sides of a link must have a protocol version in common
  * @param cluster the cluster's name; both sides of a link must agree
  * @param placement shards and spread; both sides must agree
- * @param declarations further settings by name, such as relations; if both sides have one, they must agree
+ * @param declarations further settings by name, such as relations; if both sides have one, they must agree. A
+ *     value may list alternatives, separated by {@code " or "}, of which one in common is enough
  * @param peers the seed addresses, each {@code host:port}; one address of one node is enough
  * @param heartbeatMillis the interval between reports on a link
  * @param linkTimeoutMillis a link closes after this time without a frame, or without a completed handshake

@@ -8,6 +8,8 @@ import dev.likewise.replication.link.DecisionTable.Fact;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.RejectionFrame;
 import dev.likewise.replication.wire.Build;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,7 +54,7 @@ final class Handshake {
         ReplicaId peer = ReplicaId.parse(hello.getReplica());
         for (Map.Entry<String, String> own : settings.declarations().entrySet()) {
             String other = hello.getDeclarationsOrDefault(own.getKey(), own.getValue());
-            if (!other.equals(own.getValue())) {
+            if (Collections.disjoint(alternatives(other), alternatives(own.getValue()))) {
                 return rejected(
                         RejectionFrame.Code.DECLARATION,
                         own.getKey() + " is " + other + " on " + peer.fullName() + " but " + own.getValue() + " on "
@@ -60,6 +62,10 @@ final class Handshake {
             }
         }
         return Optional.empty();
+    }
+
+    private static List<String> alternatives(String declaration) {
+        return List.of(declaration.split(" or "));
     }
 
     static Build buildOf(HelloFrame hello) {

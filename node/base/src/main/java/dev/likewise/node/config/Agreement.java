@@ -14,5 +14,7 @@ enum Agreement {
     /** Like {@link #VALUE}, for the content of a file, among the processes that have one. */
     CONTENT,
     /** Like {@link #VALUE}, but two nodes that differ do not link. */
-    HANDSHAKE
+    HANDSHAKE,
+    /** Like {@link #HANDSHAKE} for each position that both lists have, and otherwise like {@link #VALUE}. */
+    ORDER
 }

@@ -8,7 +8,6 @@ import dev.likewise.common.HttpUrl;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
-import dev.likewise.node.text.UnicodeText;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -133,20 +132,7 @@ public record ApiSettings(
         } catch (PatternSyntaxException e) {
             values.require(false, "new-post-pattern", "a regular expression in RE2 syntax; " + e.getDescription());
         }
-        List<String> reactions = comments.reactionNames();
-        values.require(
-                reactions.stream().map(UnicodeText::canonical).distinct().count() == reactions.size(),
-                "reactions",
-                "each name once");
-        values.require(
-                reactions.stream().allMatch(name -> UnicodeText.isPlain(name) && !UnicodeText.isBlank(name)),
-                "reactions",
-                "names of visible characters");
-        comments.filterUrl()
-                .ifPresent(url -> values.require("filter-url", () -> HttpUrl.forLibrary(url, "a valid host name")));
-        boolean filtered = comments.filterUrl().isPresent();
-        values.require(filtered || !values.has("filter-token-file"), "filter-token-file", "with filter-url");
-        values.require(filtered || comments.filterTaps().equals("off"), "filter-taps", "with filter-url");
+        comments.validate(values);
     }
 
     /** Enforces the secure default that a port which other machines can reach must authenticate its clients. */

@@ -1,10 +1,14 @@
 package dev.likewise.node.config;
 
 import static dev.likewise.node.config.Agreement.LOCAL;
+import static dev.likewise.node.config.Agreement.ORDER;
 import static dev.likewise.node.config.Agreement.PRESENCE;
 import static dev.likewise.node.config.Agreement.VALUE;
 
 import dev.likewise.common.HostPort;
+import dev.likewise.common.HttpUrl;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.node.text.UnicodeText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,14 +17,13 @@ import java.util.Optional;
 public record CommentSettings(
         @Setting(
                 name = "reactions",
-                agree = VALUE,
+                agree = ORDER,
                 value = "👍,❤️,😂,😮,😢,😡",
-                pattern = "[^,\\s\\p{Cntrl}]{1,32}(,[^,\\s\\p{Cntrl}]{1,32}){0,31}",
-                expected = "1 to 32 comma-separated names, each 1 to 32 characters without spaces",
-                help = "The names of the reactions, starting with the plain like. Nodes store only the"
-                        + " position in this list, so all nodes need the same list, and new names must be"
-                        + " appended at the end.")
-        String reactions,
+                expected = "NAME or OLD=NEW, each 1 to 32 characters without spaces",
+                help = "The names of up to 16 reactions, starting with the plain like. Nodes store the position in"
+                        + " this list, so once a node has started, you can only append to it. Write OLD=NEW in the"
+                        + " place of OLD to rename a reaction, or to merge it into an earlier one.")
+        List<Reaction> reactions,
 
         @Setting(
                 name = "comment-edit-time",
@@ -101,8 +104,27 @@ public record CommentSettings(
         return 12 * userPerMinute;
     }
 
-    /** Returns the names of the reactions, indexed by kind. */
-    public List<String> reactionNames() {
-        return List.of(reactions.split(","));
+    void validate(SettingValues values) {
+        values.require(
+                !reactions.isEmpty() && reactions.size() <= LwwRegister.REACTIONS_MAX,
+                "reactions",
+                "1 to " + LwwRegister.REACTIONS_MAX + " names");
+        values.require(
+                reactions.stream()
+                                .map(each -> UnicodeText.canonical(each.former()))
+                                .distinct()
+                                .count()
+                        == reactions.size(),
+                "reactions",
+                "each name once");
+        values.require(
+                reactions.stream()
+                        .map(Reaction::name)
+                        .allMatch(name -> UnicodeText.isPlain(name) && !UnicodeText.isBlank(name)),
+                "reactions",
+                "names of visible characters");
+        filterUrl.ifPresent(url -> values.require("filter-url", () -> HttpUrl.forLibrary(url, "a valid host name")));
+        values.require(filterUrl.isPresent() || filterTokenFile.isEmpty(), "filter-token-file", "with filter-url");
+        values.require(filterUrl.isPresent() || filterTaps.equals("off"), "filter-taps", "with filter-url");
     }
 }

@@ -183,6 +183,9 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         if (type == RelationDeclaration.class) {
             return RelationDeclaration.parse(text);
         }
+        if (type == Reaction.class) {
+            return Reaction.parse(text);
+        }
         if (type == CorsOrigin.class) {
             return CorsOrigin.parse(text);
         }

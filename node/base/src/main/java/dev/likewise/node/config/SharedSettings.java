@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  */
 public record SharedSettings(SortedMap<String, String> values) {
     private static final String RELATION = "relation ";
+    private static final String REACTIONS = "reactions";
 
     /** Returns the values of a node, in {@link Settings} or in one of its sections. Blocks, because it reads files. */
     public static SharedSettings ofNode(Record section) {
@@ -36,7 +37,14 @@ public record SharedSettings(SortedMap<String, String> values) {
     }
 
     static SharedSettings ofHandshake(Settings settings) {
-        return of(settings, setting -> setting.agree() == Agreement.HANDSHAKE);
+        SharedSettings shared = of(settings, setting -> setting.agree() == Agreement.HANDSHAKE);
+        List<Reaction> reactions = settings.api().comments().reactions();
+        for (int kind = 0; kind < reactions.size(); kind++) {
+            shared.values.put(
+                    "entry " + (kind + 1) + " of " + REACTIONS,
+                    String.join(" or ", reactions.get(kind).canonicalNames()));
+        }
+        return shared;
     }
 
     private static SharedSettings of(Record section, Predicate<Setting> selected) {
@@ -86,8 +94,22 @@ public record SharedSettings(SortedMap<String, String> values) {
         }
     }
 
-    /** Returns a setting with its value, by which another process keeps private what this one would publish. */
-    public Optional<String> stricterIn(Map<String, String> other) {
+    /**
+     * Returns why a gateway with these values must not use a node, or empty if it may. A gateway may be stricter and
+     * have fewer reactions, which allows a rolling restart.
+     */
+    public Optional<String> rejectionOf(Map<String, String> node) {
+        String reactions = node.getOrDefault(REACTIONS, values.get(REACTIONS));
+        if (!Reaction.continues(Reaction.parseList(values.get(REACTIONS)), Reaction.parseList(reactions))) {
+            return Optional.of("the node does not have this gateway's reactions in the same order (expected: reactions "
+                    + reactions + " on this gateway too; append to the list on all nodes first)");
+        }
+        return stricterIn(node)
+                .map(setting -> "the node keeps private what this gateway would publish (expected: " + setting
+                        + " on this gateway too)");
+    }
+
+    private Optional<String> stricterIn(Map<String, String> other) {
         return values.keySet().stream()
                 .filter(name -> other.containsKey(name) && publishesMore(name, values.get(name), other.get(name)))
                 .map(name -> (name.startsWith(RELATION) ? RELATION : name + " ") + other.get(name))

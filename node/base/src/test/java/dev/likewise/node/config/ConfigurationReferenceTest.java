@@ -76,7 +76,7 @@ class ConfigurationReferenceTest {
         String rows = NodeConfig.ITEMS.values().stream()
                 .filter(item -> item.setting().agree() != Agreement.LOCAL)
                 .map(item -> "| `" + item.name() + "` | " + compared(item) + " | "
-                        + (item.setting().agree() == Agreement.HANDSHAKE ? "Rejected" : "Reported") + " | "
+                        + atNode(item) + " | "
                         + atGateway(item) + " |\n")
                 .collect(Collectors.joining());
 
@@ -95,9 +95,20 @@ class ConfigurationReferenceTest {
         };
     }
 
+    private static String atNode(SettingItem item) {
+        return switch (item.setting().agree()) {
+            case HANDSHAKE -> "Rejected";
+            case ORDER -> "Reported if one list extends the other, otherwise rejected";
+            default -> "Reported";
+        };
+    }
+
     private static String atGateway(SettingItem item) {
         if (!GatewayConfig.ITEMS.containsKey(item.name())) {
             return "Not a gateway setting";
+        }
+        if (item.setting().agree() == Agreement.ORDER) {
+            return "Reported if the node's list extends it, otherwise rejected";
         }
         return item.setting().lax().length > 0 || item.type() == RelationDeclaration.class
                 ? "Rejected if it is less strict, otherwise reported"

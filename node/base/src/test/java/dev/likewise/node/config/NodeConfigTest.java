@@ -55,8 +55,16 @@ class NodeConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'❤,❤\ufe0f', each name once", "'olé,ole\u0301', each name once", "'👍,\u200b', visible characters"})
-    void indistinguishableOrInvisibleReactionsAreRejected(String names, String expected) {
+    @CsvSource({
+        "'❤,❤\ufe0f', each name once",
+        "'olé,ole\u0301', each name once",
+        "'👍,\u200b', visible characters",
+        "'', 1 to 16 names",
+        "'a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q', 1 to 16 names",
+        "'a,a=b', each name once",
+        "a=b=c, NAME or OLD=NEW"
+    })
+    void invalidReactionsAreRejected(String names, String expected) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeConfig.parse(REQUIRED, Map.of("LIKEWISE_REACTIONS", names)))
                 .withMessageContaining(expected);
@@ -156,7 +164,7 @@ class NodeConfigTest {
                     shard | 4 | setting 'shard' in --shard is not known (expected: perhaps shards)
                     relations | follows | setting 'relations' in --relations is not known (expected: perhaps relation)
                     color | red | setting 'color' in --color is not known (expected: one of docs/reference/configuration.md)
-                    config | missing.properties | config: 'missing.properties' cannot be read, as there is no such file (expected: a properties file)
+                    config | missing.properties | config: 'missing.properties' cannot be read, as there is no such file (expected: a file of name=value lines)
                     """)
     void errorNamesTheInvalidValueAndWhatWasExpected(String name, String value, String message) {
         Map<String, List<String>> flags = new TreeMap<>(REQUIRED);
@@ -173,7 +181,7 @@ class NodeConfigTest {
         twice.put("shards", List.of("4", "8"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeConfig.parse(twice, Map.of()))
-                .withMessage("shards: given 2 times (expected: once)");
+                .withMessage("shards: given 2 times in --shards (expected: once)");
         Map<String, List<String>> without = new TreeMap<>(REQUIRED);
         without.remove("region");
         assertThatIllegalArgumentException()

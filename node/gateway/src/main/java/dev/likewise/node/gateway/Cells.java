@@ -121,12 +121,9 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
         return shared;
     }
 
-    /** A gateway must not publish what the node protects. It may be stricter, which allows a rolling restart. */
     @Override
     public Optional<String> rejection(CellNodeStatus status) {
-        return shared.stricterIn(status.getSharedSettingsMap())
-                .map(setting -> "the node keeps private what this gateway would publish (expected: " + setting
-                        + " on this gateway too)");
+        return shared.rejectionOf(status.getSharedSettingsMap());
     }
 
     /** Returns the latest map, which is {@link CellMap#EMPTY} until a cell has one. */

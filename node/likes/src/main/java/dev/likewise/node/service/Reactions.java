@@ -8,9 +8,12 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.config.Reaction;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.text.UnicodeText;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -26,28 +29,36 @@ public final class Reactions {
     /** No name is longer than this many UTF-16 code units, in any normalization form. */
     private static final int NAME_CHARS_MAX = 256;
 
+    /** By kind. A merged reaction repeats the name of an earlier one. */
     private final List<String> names;
-    private final List<String> canonicalNames;
 
-    /**
-     * @param names 1 to 32 distinct names, of which the first is the plain like
-     */
-    public Reactions(List<String> names) {
-        this.names = List.copyOf(names);
-        this.canonicalNames = names.stream().map(UnicodeText::canonical).toList();
+    /** By canonical name, including former names, which a page that is still open may send. */
+    private final Map<String, Integer> kinds = new HashMap<>();
+
+    /** For each stored kind, the kind as which it is counted and shown. */
+    private final int[] shownAs = new int[LwwRegister.KINDS];
+
+    /** @param reactions the value of the setting, of which the first is the plain like */
+    public Reactions(List<Reaction> reactions) {
+        names = reactions.stream().map(Reaction::name).toList();
+        for (int kind = 0; kind < names.size(); kind++) {
+            String name = UnicodeText.canonical(names.get(kind));
+            kinds.putIfAbsent(name, kind);
+            shownAs[kind] = kinds.get(name);
+        }
+        for (int kind = 0; kind < names.size(); kind++) {
+            kinds.putIfAbsent(UnicodeText.canonical(reactions.get(kind).former()), shownAs[kind]);
+        }
     }
 
+    /** Returns the distinct names that clients can choose from. */
     public List<String> names() {
-        return names;
+        return IntStream.range(0, names.size()).mapToObj(this::name).distinct().toList();
     }
 
     /** Returns the name of a kind. */
     public String name(int kind) {
-        return names.get(kindOrDefault(kind));
-    }
-
-    private int kindOrDefault(int kind) {
-        return kind < names.size() ? kind : 0;
+        return names.get(shownAs[kind]);
     }
 
     /**
@@ -56,10 +67,10 @@ public final class Reactions {
      * @throws ServiceException 400 if there is no such reaction
      */
     public int kind(String name) {
-        int kind = name.length() > NAME_CHARS_MAX ? -1 : canonicalNames.indexOf(UnicodeText.canonical(name));
+        int kind = name.length() > NAME_CHARS_MAX ? -1 : kinds.getOrDefault(UnicodeText.canonical(name), -1);
         if (kind < 0) {
             throw ServiceException.field(
-                    FIELD, FIELD + ": unknown reaction (expected: " + String.join(", ", names) + ")");
+                    FIELD, FIELD + ": unknown reaction (expected: " + String.join(", ", names()) + ")");
         }
         return kind;
     }
@@ -95,14 +106,14 @@ public final class Reactions {
      */
     public Tally tally(PnVector likes, SessionOverlay counted, SessionOverlay shown) {
         long[] counts = new long[names.size()];
-        likes.forEach((id, entry) -> counts[kindOrDefault(id.kind())] += entry.net());
-        counts[kindOrDefault(counted.reaction())] -= counted.liked() ? 1 : 0;
-        counts[kindOrDefault(shown.reaction())] += shown.liked() ? 1 : 0;
+        likes.forEach((id, entry) -> counts[shownAs[id.kind()]] += entry.net());
+        counts[shownAs[counted.reaction()]] -= counted.liked() ? 1 : 0;
+        counts[shownAs[shown.reaction()]] += shown.liked() ? 1 : 0;
         return new Tally(
                 IntStream.range(0, counts.length)
                         .mapToObj(kind -> Math.max(0, counts[kind]))
                         .toList(),
-                shown.liked() ? List.of(kindOrDefault(shown.reaction())) : List.of());
+                shown.liked() ? List.of(shownAs[shown.reaction()]) : List.of());
     }
 
     /**

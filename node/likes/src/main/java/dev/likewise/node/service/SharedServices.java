@@ -44,7 +44,7 @@ public final class SharedServices implements Feature {
         this.services = services;
         reader = new RegisterReader(
                 services.reads(), readRunner, services.supervisor().unreadableRows());
-        reactions = new Reactions(services.settings().comments().reactionNames());
+        reactions = new Reactions(services.settings().comments().reactions());
         relations = new Relations(
                 services.settings().relations(), services.settings().features());
         visibility = new Visibility(services, relations);

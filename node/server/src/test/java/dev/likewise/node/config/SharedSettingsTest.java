@@ -58,6 +58,7 @@ class SharedSettingsTest {
                 switch (setting) {
                     case "auth" -> "jwt";
                     case "features" -> "comments";
+                    case "reactions" -> Reaction.format(CommentSettings.DEFAULT.reactions()) + ",appended";
                     case "private-reads", "jwt-allow-anonymous" -> "true";
                     case "likers-visibility" -> "scope";
                     case "trending-visibility" -> "everyone";
@@ -72,6 +73,7 @@ class SharedSettingsTest {
                 });
         return switch (setting) {
             case "auth" -> new Difference(changed, Map.of());
+            case "reactions" -> new Difference(base, changed);
             case "trending-visibility", "jwt-allow-anonymous" -> new Difference(base, changed);
             default -> new Difference(changed, base);
         };
@@ -160,7 +162,7 @@ class SharedSettingsTest {
     @MethodSource("ofGateways")
     void gatewayRejectsOrReportsANodeThatDiffers(String setting) throws IOException {
         Difference difference = difference(setting);
-        boolean restrictsReads = setting.equals("relation")
+        boolean restrictsReads = List.of("relation", "reactions").contains(setting)
                 || NodeConfig.ITEMS.get(setting).setting().lax().length > 0;
         try (TestCells strictNode = new TestCells(dir.resolve("strict"));
                 TestCells laxNode = new TestCells(dir.resolve("lax"))) {

@@ -6,6 +6,7 @@ import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.config.Reaction;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.DiskFaults;
@@ -72,11 +73,12 @@ public final class DataHome {
             RocksNodeStore store = unusable.isPresent() ? openStandIn(unusable.get()) : openOrStandIn();
             try {
                 requireOwn(store.identity().replica(), "");
+                adoptReactions(store);
                 // Only now is the directory known to be ours. Kubernetes widens its permissions for fsGroup.
                 Stream.of(config.data(), config.data().resolve("db"), files.quarantineRoot())
                         .filter(Files::isDirectory)
                         .forEach(PrivateFiles::restrict);
-            } catch (DiskException e) {
+            } catch (RuntimeException e) {
                 store.close();
                 throw e;
             }
@@ -141,6 +143,7 @@ public final class DataHome {
                 StoreIdentity identity = DataDirectory.identity(config.data());
                 DataDirectory.requireCluster(config.data(), identity, config.cluster(), config.placement());
                 requireOwn(identity.replica(), "");
+                requireReactions(DataDirectory.reactions(config.data()));
                 new CellIdentity(identity.replica(), DataDirectory.members(config.data()))
                         .checkSetting(config.settings().node().cell());
             } else if (Rebootstrap.inProgress(files).isEmpty()) {
@@ -338,6 +341,26 @@ public final class DataHome {
             throw DiskException.rejected("data: '" + config.data() + "' belongs to " + replica + " (expected: "
                     + config.region() + "/" + config.name() + "): " + firstRemedy
                     + "correct region and name, or use another directory");
+        }
+    }
+
+    private void adoptReactions(RocksNodeStore store) {
+        String saved = store.reactions();
+        requireReactions(saved);
+        String configured = Reaction.format(config.api().comments().reactions());
+        if (!configured.equals(saved) && !store.damage().toCompletableFuture().isDone()) {
+            store.saveReactions(configured);
+        }
+    }
+
+    /** A joining node has no likes of its own yet, and must be able to correct a list that its peers reject. */
+    private void requireReactions(String saved) {
+        List<Reaction> configured = config.api().comments().reactions();
+        if (!files.isJoining() && !Reaction.continues(Reaction.parseList(saved), configured)) {
+            throw DiskException.rejected("reactions: " + Reaction.format(configured)
+                    + " would change the meaning of the likes in '" + config.data() + "' (expected: " + saved
+                    + ", with new names at the end; write OLD=NEW in the place of OLD to rename it, or to merge it"
+                    + " into an earlier one)");
         }
     }
 

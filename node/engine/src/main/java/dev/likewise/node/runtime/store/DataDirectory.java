@@ -261,6 +261,15 @@ public final class DataDirectory {
         return decodeMembers(new DataDirectory(dir).metadata().get(Keys.MEMBER_TABLE));
     }
 
+    /** Like {@link #identity}, for {@link RocksNodeStore#reactions}. */
+    public static String reactions(Path dir) {
+        return decodeReactions(new DataDirectory(dir).metadata().get(Keys.REACTIONS));
+    }
+
+    static String decodeReactions(byte[] row) {
+        return row == null ? "" : new String(row, StandardCharsets.UTF_8);
+    }
+
     /** Like {@link #identity}, for the latest readable state of each shard, by number. The store must not be open. */
     public static List<ShardState> shardStates(Path dir) {
         DataDirectory directory = new DataDirectory(dir);

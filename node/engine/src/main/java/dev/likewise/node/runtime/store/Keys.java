@@ -37,6 +37,7 @@ final class Keys {
     static final byte[] FORMAT = meta("format");
     static final byte[] IDENTITY = meta("identity");
     static final byte[] MEMBER_TABLE = meta("members");
+    static final byte[] REACTIONS = meta("reactions");
     static final byte[] REPLICAS = meta("replica/");
     static final byte[] CHECKPOINT = meta("checkpoint");
     static final byte[] SALT = meta("salt");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.likewise.crdt.ByteReader;
 import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
@@ -428,9 +429,21 @@ public final class RocksNodeStore implements EngineStore {
 
     @Override
     public void saveMembers(MemberTable members) {
-        Batch batch = new Batch();
-        batch.putMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
-        writes.write(batch);
+        saveMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
+    }
+
+    /** Returns the setting {@code reactions} that gives the stored kinds their meaning; empty if none is saved. */
+    public String reactions() {
+        return DataDirectory.decodeReactions(database.get(Family.META, Keys.REACTIONS));
+    }
+
+    /** Replaces {@link #reactions}; durable on return. */
+    public void saveReactions(String setting) {
+        saveMeta(Keys.REACTIONS, Ids.utf8(setting));
+    }
+
+    private void saveMeta(byte[] key, byte[] value) {
+        writes.write(new Batch().putMeta(key, value));
         writes.sync();
         database.copyMetadata();
     }

@@ -148,9 +148,9 @@ public record DumpLine(
         if (baseCount != NO_BASE && !recordType.isEmpty()) {
             throw new IllegalArgumentException("a line can have a base count or a record type, but not both");
         }
-        if (reactionKind < 0 || reactionKind >= LwwRegister.KINDS) {
+        if (reactionKind < 0 || reactionKind >= LwwRegister.REACTIONS_MAX) {
             throw new IllegalArgumentException(
-                    "reaction_kind: out of range (expected: 0 to " + (LwwRegister.KINDS - 1) + ")");
+                    "reaction_kind: out of range (expected: 0 to " + (LwwRegister.REACTIONS_MAX - 1) + ")");
         }
         if (reactionKind != 0 && (baseCount != NO_BASE || (named != null && !named.hasReactionKind()))) {
             throw new IllegalArgumentException("reaction_kind: only a like has one");
@@ -392,7 +392,8 @@ public record DumpLine(
                             "unknown field (expected: post, user, date_us, base_count, record_type, reaction_kind, record_key, record_value)");
             }
         }
-        return new DumpLine(post, user, date, base, recordType, (int) Math.min(kind, LwwRegister.KINDS), key, value);
+        return new DumpLine(
+                post, user, date, base, recordType, (int) Math.min(kind, LwwRegister.REACTIONS_MAX), key, value);
     }
 
     private static String text(JsonParser json, String name) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.service.Reactions;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.SocketClient;
 import dev.likewise.node.testing.SocketSchema;
@@ -57,8 +58,8 @@ public class LiveSchemaTest {
     /** The names of reactions are a setting, so the schema cannot list them. */
     private static boolean hasNoUnknownReaction(JsonNode message) {
         return !message.has("reaction")
-                || CommentSettings.DEFAULT
-                        .reactionNames()
+                || new Reactions(CommentSettings.DEFAULT.reactions())
+                        .names()
                         .contains(message.get("reaction").asText());
     }
 

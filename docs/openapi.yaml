@@ -2646,7 +2646,8 @@ paths:
         For load balancers and Kubernetes probes; needs no token. The response is 503 while the node is starting,
         stopping or joining, or has no open store. It is also 503 while the node rejects writes and another node of its
         region accepts them. Without such a sibling, a node with a full, failed or damaged disk or a wrong clock stays
-        ready, because it still serves counts.
+        ready, because it still serves counts. After a start, a node or gateway is not ready while it lacks the
+        identity provider's keys, or its settings would reject the tokens that were accepted before.
       parameters:
         - name: for
           in: query

@@ -155,7 +155,7 @@ public final class NodeCommand extends BaseCommand {
             shell.stop().onStop(logs::finish);
             shell.stop().onStop(node::close);
             Preflight.warnings(config).forEach(LoggerFactory.getLogger(Preflight.class)::warn);
-            awaitReady(node, shell.time());
+            awaitReady(node::notReady, shell.time());
             output.result(ready(node, config.api().tls()), "ready");
             shell.stop().await();
         }
@@ -223,7 +223,11 @@ public final class NodeCommand extends BaseCommand {
 
     /** Waits until a node accepts reads and writes. A new node first fetches its cluster's data. */
     static void awaitReady(Node node, Time time) {
-        while (node.view().notReady().isPresent() && !Thread.currentThread().isInterrupted()) {
+        awaitReady(() -> node.view().notReady(), time);
+    }
+
+    private static void awaitReady(Supplier<Optional<String>> notReady, Time time) {
+        while (notReady.get().isPresent() && !Thread.currentThread().isInterrupted()) {
             time.pause(PAUSE);
         }
     }

@@ -58,6 +58,9 @@ class CheckOptionTest {
             strings = {
                 "--auth jwt --jwt-secret-file DIR/empty",
                 "--auth jwt --jwt-audience a --jwt-jwks-file DIR/empty",
+                "--jwt-audience a --jwt-issuer http://127.0.0.1:1 --jwt-cache-file DIR/empty/keys",
+                "--jwt-audience a --jwt-issuer http://127.0.0.1:1 --jwt-cache-file DIR",
+                "--jwt-secret-file DIR/secret --jwt-cache-file DIR/secret",
                 "--auth visitor --visitor-key-file DIR/empty",
                 "--admin-credentials-file DIR/missing",
                 "--filter-url http://127.0.0.1:1 --filter-token-file DIR/empty",
@@ -70,10 +73,25 @@ class CheckOptionTest {
             })
     void unusableFilesAndAddressesAreRejected(String settings) throws IOException {
         Files.createFile(dir.resolve("empty"));
+        Files.writeString(dir.resolve("secret"), "s".repeat(32));
         RunningCommand.init(words(NODE));
 
         assertFailsLikeStartup(NODE + " " + settings);
         assertFailsLikeStartup(GATEWAY + " " + settings);
+    }
+
+    @Test
+    void providerWithoutKeysFailsTheCheckButNotInit() {
+        String provider = " --jwt-audience a --jwt-issuer http://127.0.0.1:1";
+        CommandRun init = CommandRun.of(words(NODE + provider + " --init"));
+        assertThat(init.exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(init.out()).contains("warning: jwt-issuer");
+
+        for (String command : List.of(NODE, GATEWAY)) {
+            CommandRun check = CommandRun.of(words(command + provider + " --check"));
+            assertThat(check.exitCode()).isEqualTo(ExitCode.USAGE);
+            assertThat(check.err()).contains("jwt-issuer", "connection refused");
+        }
     }
 
     @Test

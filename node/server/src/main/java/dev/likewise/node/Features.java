@@ -18,6 +18,7 @@ import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.Splits;
 import dev.likewise.node.cells.link.GatewayLinks;
+import dev.likewise.node.cells.link.TokenHistoryRoute;
 import dev.likewise.node.cells.local.CellRoutes;
 import dev.likewise.node.cells.local.SplitRoutes;
 import dev.likewise.node.config.GatewayConfig;
@@ -47,6 +48,7 @@ import dev.likewise.node.gateway.Cells;
 import dev.likewise.node.gateway.feature.GatewayChanges;
 import dev.likewise.node.gateway.feature.GatewayComments;
 import dev.likewise.node.gateway.feature.GatewaySample;
+import dev.likewise.node.gateway.feature.GatewayTokenHistory;
 import dev.likewise.node.gateway.feature.GatewayTrending;
 import dev.likewise.node.gateway.feature.GatewayViewers;
 import dev.likewise.node.gateway.feature.GatewayWarming;
@@ -97,6 +99,7 @@ public final class Features {
             }
         });
 
+        services.authReadiness().keepHistoryIn(node.config.data());
         OfNode of = new OfNode(services, node.view, node.cell);
         List<Feature> features =
                 of.forClients(engine.reads(), node.replicator.siblings(), engine.reads(), trends, localServers);
@@ -159,6 +162,7 @@ public final class Features {
                     new ImportRoute(shared, cell, view),
                     new UserExportRoute(events, shared, cell, view),
                     local.siblings(),
+                    new TokenHistoryRoute(services),
                     new GatewayLinks(
                             new GatewayLinks.NodeParts(view, cell, idempotencyRecords, local.gateways()), services)));
             localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.DEVELOPMENT, all)));
@@ -218,8 +222,9 @@ public final class Features {
                 services.ifEnabled(VIEWERS, viewers),
                 services.ifEnabled(TRENDING, new GatewayTrending(cells, shared)),
                 new GatewayChanges(cells, services),
+                new GatewayTokenHistory(cells, services),
                 new ProcessRoutes(services, scraper, config.effective()),
-                new GatewayAdminFeature(() -> client.status(services.limitWarnings()))));
+                new GatewayAdminFeature(() -> client.status(services))));
         localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.CELLS, all)));
         return features;
     }

@@ -18,7 +18,6 @@ import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -74,6 +73,7 @@ public final class Gateway implements AutoCloseable {
             LongSupplier nanos)
             throws IOException {
         config.requireCells();
+        Preflight.requireKeys(settings, Optional.empty());
         Gateway gateway = new Gateway(config, settings);
         try {
             gateway.startComponents(settings, localServers, clock, nanos);
@@ -136,7 +136,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     public GatewayStatus status() {
-        return client.status(http == null ? List.of() : http.services().limitWarnings());
+        return client.status(http.services());
     }
 
     /** Returns the latest cell map that this gateway has received. */

@@ -201,6 +201,11 @@ public final class Node implements AutoCloseable {
         return instance.gossipAddress;
     }
 
+    /** Returns why clients should not use this node, or empty if they may. */
+    public Optional<String> notReady() {
+        return instance.http.services().notReady();
+    }
+
     /** Returns one of the features that this node runs. */
     public <F extends Feature> F feature(Class<F> type) {
         return servers().orElseThrow().feature(type);

@@ -44,22 +44,34 @@ public final class Preflight {
     /**
      * Checks the keys, certificates, addresses and data directory of a node, but not whether they are in use.
      *
-     * @return the {@link #warnings(NodeConfig)}, expiring certificates, and why the identity provider's keys cannot be
-     *     fetched
-     * @throws StartException as {@link Node#start} would
+     * @return the {@link #warnings(NodeConfig)}, expiring certificates, and why the identity provider's saved keys
+     *     cannot be refreshed
+     * @throws StartException as {@link Node#start} would, or if the node would not be ready for its users' tokens
      */
     public static List<String> check(NodeConfig config) {
-        List<String> warnings = checkSettings(config);
+        List<String> warnings = checkFiles(config);
         try {
             new DataHome(config).check();
-            return warnings;
-        } catch (DiskException e) {
+            return requireReady(warnings, Auth.probe(config.api().auth(), Optional.of(config.data())));
+        } catch (DiskException | IOException e) {
             throw new StartException(e.getMessage(), e);
         }
     }
 
-    /** Like {@link #check(NodeConfig)}, without the data directory. */
+    /** Like {@link #check(NodeConfig)}, for a new cluster, whose identity provider need not be running yet. */
     public static List<String> checkSettings(NodeConfig config) {
+        List<String> warnings = checkFiles(config);
+        try {
+            Auth.Probe probe = Auth.probe(config.api().auth(), Optional.empty());
+            warnings.addAll(probe.warnings());
+            probe.notReady().ifPresent(warnings::add);
+            return warnings;
+        } catch (IOException e) {
+            throw new StartException(e.getMessage(), e);
+        }
+    }
+
+    private static List<String> checkFiles(NodeConfig config) {
         requireKeys(config);
         try {
             requireLocal(config.api().ports());
@@ -75,7 +87,7 @@ public final class Preflight {
                             .ifPresent(warnings::add);
                 }
             }
-            return withProvider(warnings, config.api());
+            return warnings;
         } catch (IOException e) {
             throw new StartException(e.getMessage(), e);
         }
@@ -85,28 +97,31 @@ public final class Preflight {
     public static List<String> check(GatewayConfig config) throws IOException {
         config.requireCells();
         LinkPool.requireUsableFiles(config.cells());
-        requireKeys(config.api());
+        requireKeys(config.api(), Optional.empty());
         requireLocal(config.api().ports());
-        return withProvider(warnings(config), config.api());
+        return requireReady(warnings(config), Auth.probe(config.api().auth(), Optional.empty()));
     }
 
-    /** A process still starts without its provider, because that may be an outage. */
-    private static List<String> withProvider(List<String> warnings, ApiSettings api) throws IOException {
-        return Stream.concat(warnings.stream(), Auth.probe(api.auth()).stream()).toList();
+    private static List<String> requireReady(List<String> warnings, Auth.Probe probe) throws IOException {
+        if (probe.notReady().isPresent()) {
+            throw new IOException(probe.notReady().get());
+        }
+        return Stream.concat(warnings.stream(), probe.warnings().stream()).toList();
     }
 
     /** Runs first at startup, so that a mistyped file name does not leave a store behind. */
     static void requireKeys(NodeConfig config) {
         try {
-            requireKeys(config.api());
+            requireKeys(config.api(), Optional.of(config.data()));
             PeerLinks.requireUsableTlsFiles(PeerSettings.of(config));
         } catch (IOException e) {
             throw new StartException(e.getMessage(), e);
         }
     }
 
-    private static void requireKeys(ApiSettings api) throws IOException {
-        Auth.requireReadable(api.auth());
+    /** @param data the data directory of a node */
+    static void requireKeys(ApiSettings api, Optional<Path> data) throws IOException {
+        Auth.requireReadable(api.auth(), data);
         FilterHook.validateTokenFile(api.comments());
         Tracing.start(Map.of()).close();
         for (Optional<TlsFiles> tls : List.of(api.tls().http(), api.tls().admin())) {
@@ -146,8 +161,8 @@ public final class Preflight {
                 .jwt()
                 .filter(jwt ->
                         jwt.providerSetting().isPresent() && jwt.cacheFile().isEmpty())
-                .map(jwt -> "If this gateway restarts during an outage of the identity provider, it accepts none of its"
-                        + " tokens: set jwt-cache-file to a file in a writable directory");
+                .map(jwt -> "If this gateway restarts during an outage of the identity provider, it is not ready until"
+                        + " that ends: set jwt-cache-file to a file in a writable directory");
         return Stream.concat(tooFewFiles(config.api().limits().connectionsMax()).stream(), noKeyCache.stream())
                 .toList();
     }

@@ -136,7 +136,8 @@ public record AuthSettings(
                             + " whitespace. Reloaded when it changes.")
             Optional<Path> secretFile) {
 
-        static final String OWN_CACHE = "provider-keys";
+        /** The name of the cache file in a node's data directory. */
+        public static final String OWN_CACHE = "provider-keys";
 
         /** Returns the name of the setting that leads to the identity provider's keys; empty if none are fetched. */
         public Optional<String> providerSetting() {

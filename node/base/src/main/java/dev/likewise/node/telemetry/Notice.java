@@ -37,6 +37,11 @@ public enum Notice {
             "Stop one once no peer is behind it, retire it, and start it with another name and an empty directory.",
             "two-nodes-have-the-same-name"),
     SETTINGS_DIFFER(Danger.SAFE, "{} and another node differ in a setting", "", "a-setting-differs-between-nodes"),
+    TOKEN_SETTINGS_CHANGED(
+            Danger.SAFE,
+            "{} is not ready, because its settings reject the tokens that it has accepted before",
+            "",
+            "a-process-would-reject-its-users-tokens"),
     CELL_MISMATCH(
             Danger.UNKNOWN,
             "{} does not match the cell map of a gateway",

@@ -243,7 +243,7 @@ final class Handshake {
                                 "Likewise",
                                 "region:" + view.regionName(),
                                 "node:" + view.name(),
-                                "ready:" + (view.notReady().isEmpty() ? 1 : 0)))
+                                "ready:" + (services.notReady().isEmpty() ? 1 : 0)))
                 .filter(section -> all || requested.contains(section.get(0).toLowerCase(Locale.ROOT)))
                 .map(section -> "# " + String.join("\r\n", section) + "\r\n")
                 .collect(Collectors.joining("\r\n"));

@@ -98,8 +98,8 @@ public final class CellClient implements Monitored, AutoCloseable {
         return writes;
     }
 
-    public GatewayStatus status(List<String> warnings) {
-        return view.status(warnings);
+    public GatewayStatus status(Services services) {
+        return view.status(services.notReady(), services.limitWarnings());
     }
 
     /** Returns the number of posts to which this gateway is subscribed. */
@@ -119,7 +119,7 @@ public final class CellClient implements Monitored, AutoCloseable {
 
     @Override
     public void writeMetrics(MetricWriter out) {
-        GatewayStatus status = status(List.of());
+        GatewayStatus status = view.status(view.notReady(), List.of());
         // Not likewise_build_info, which the alerts treat as evidence of a running node.
         out.info(
                 "likewise_gateway_build_info",

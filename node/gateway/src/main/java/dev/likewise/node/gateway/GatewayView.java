@@ -124,7 +124,7 @@ final class GatewayView implements ServerView {
     }
 
     /** Returns a summary of the gateway's state. */
-    GatewayStatus status(List<String> warnings) {
+    GatewayStatus status(Optional<String> notReady, List<String> warnings) {
         CellMap map = cells.map();
         Map<String, Set<String>> urls = new LinkedHashMap<>();
         map.cells().forEach(cell -> urls.put(cell.name(), new TreeSet<>(cell.urls())));
@@ -146,7 +146,7 @@ final class GatewayView implements ServerView {
                             .map(link -> status(cell, link))
                             .toList()));
         });
-        List<String> reasons = notReady().stream().toList();
+        List<String> reasons = notReady.stream().toList();
         List<String> failures = supervisor.statuses().stream()
                 .filter(worker -> worker.state() != Supervisor.WorkerState.HEALTHY)
                 .map(Supervisor.WorkerStatus::describe)

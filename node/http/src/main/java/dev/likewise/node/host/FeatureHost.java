@@ -84,6 +84,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                 backend.reads(),
                 backend.writes(),
                 auth.credentials(),
+                auth.readiness(),
                 rates,
                 new Cors(settings.ports().corsOrigins().stream()
                         .map(CorsOrigin::text)

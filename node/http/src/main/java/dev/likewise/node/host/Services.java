@@ -9,6 +9,7 @@ import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.FeatureName;
+import dev.likewise.node.http.auth.AuthReadiness;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
@@ -23,6 +24,7 @@ import dev.likewise.node.telemetry.Tracing;
 import dev.likewise.node.work.Supervisor;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ public record Services(
         Reads reads,
         WriteSubmitter writes,
         Credentials credentials,
+        AuthReadiness authReadiness,
         RateLimits rates,
         Cors cors,
         ReadPool pool,
@@ -52,6 +55,11 @@ public record Services(
     /** Returns a feature if the settings enable it, and otherwise a substitute that only rejects its requests. */
     public Feature ifEnabled(FeatureName name, Feature feature) {
         return isEnabled(name) ? feature : new DisabledFeature(name, feature);
+    }
+
+    /** Returns why clients should not use this process, or empty if they may. Peers and gateways ask {@link #view}. */
+    public Optional<String> notReady() {
+        return view.notReady().or(authReadiness::notReady);
     }
 
     public boolean isEnabled(FeatureName feature) {

@@ -42,6 +42,7 @@ public final class Auth implements Monitored, AutoCloseable {
     private final AuditLog log;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
     private final Optional<ProviderKeys> provider;
+    private final AuthReadiness readiness;
     private final List<Worker> workers = new ArrayList<>();
 
     private Auth(
@@ -57,18 +58,17 @@ public final class Auth implements Monitored, AutoCloseable {
         provider = jwt.flatMap(JwtSettings::providerSetting).isPresent()
                 ? Optional.of(new ProviderKeys(jwt.get()))
                 : Optional.empty();
-        Optional<TokenCache> cache = Optional.empty();
+        Optional<TokenVerifier> verifier = Optional.empty();
         if (settings.visitors().filter(VisitorSettings::generatesKey).isPresent()) {
             VisitorTokens.generateKeyFile(settings.visitors().get().keyFile());
         }
         if (settings.jwt().isPresent() || settings.visitors().isPresent()) {
-            TokenVerifier verifier =
-                    new TokenVerifier(settings, provider.isPresent() ? provider.get()::current : () -> KeySet.EMPTY);
-            files.add(verifier.files());
-            cache = Optional.of(new TokenCache(verifier, clock, Ticker.systemTicker()));
+            verifier = Optional.of(
+                    new TokenVerifier(settings, provider.isPresent() ? provider.get()::current : () -> KeySet.EMPTY));
+            files.add(verifier.get().files());
         }
-        Optional<BearerCredentials> bearer =
-                cache.map(tokens -> new BearerCredentials(tokens, provider, budgets, counters, log));
+        Optional<BearerCredentials> bearer = verifier.map(tokens -> new BearerCredentials(
+                new TokenCache(tokens, clock, Ticker.systemTicker()), provider, budgets, counters, log));
         if (settings.adminCredentialsFile().isPresent()) {
             Path file = settings.adminCredentialsFile().get();
             AdminCredentials known = new AdminCredentials(file);
@@ -88,6 +88,7 @@ public final class Auth implements Monitored, AutoCloseable {
         // Threads start last, so that no exception leaves one running.
         Worker watch = supervisor.worker("auth-files");
         workers.add(watch);
+        readiness = new AuthReadiness(settings, verifier, provider, watch);
         files.forEach(file -> watch.repeat(Duration.ofMillis(POLL_MILLIS), file::poll));
         watch.repeat(AuditLog.INTERVAL, log::flush);
         provider.ifPresent(keys -> {
@@ -118,13 +119,17 @@ public final class Auth implements Monitored, AutoCloseable {
     /**
      * Validates the files without starting anything. Blocks.
      *
+     * @param data the data directory of a node, which is checked elsewhere
      * @throws IOException if a file cannot be used
      */
-    public static void requireReadable(AuthSettings settings) throws IOException {
+    public static void requireReadable(AuthSettings settings, Optional<Path> data) throws IOException {
         if (settings.jwt().isPresent()) {
             KeySet.read(settings.jwt().get());
             KeyEndpoint.tls(settings.jwt().get());
-            ProviderKeys.requireReplaceable(settings.jwt().get());
+            Optional<Path> cache = settings.jwt().get().cacheFile();
+            if (cache.isPresent() && !cache.equals(data.map(dir -> dir.resolve(JwtSettings.OWN_CACHE)))) {
+                ProviderKeys.requireReplaceable(cache.get());
+            }
         }
         if (settings.visitors().isPresent()) {
             VisitorTokens.requireUsable(settings.visitors().get());
@@ -135,18 +140,36 @@ public final class Auth implements Monitored, AutoCloseable {
     }
 
     /**
-     * Returns the warnings that a running process would report. Fetches the identity provider's keys once, which blocks
-     * for up to ten seconds.
+     * What a process would report after its start.
      *
-     * @throws IOException if {@code jwt-ca-file} cannot be used
+     * @param notReady see {@link AuthReadiness#notReady}
      */
-    public static List<String> probe(AuthSettings settings) throws IOException {
-        Optional<String> keys =
-                settings.jwt().flatMap(JwtSettings::providerSetting).isPresent()
-                        ? new KeyEndpoint(settings.jwtSettings()).probe()
-                        : Optional.empty();
-        return Stream.concat(keys.stream(), slowSignatures(settings.jwt()).stream())
-                .toList();
+    public record Probe(Optional<String> notReady, List<String> warnings) {}
+
+    /**
+     * Fetches the identity provider's keys once, which blocks for up to ten seconds. Writes nothing.
+     *
+     * @param data the data directory of a node
+     * @throws IOException if a file cannot be used
+     */
+    public static Probe probe(AuthSettings settings, Optional<Path> data) throws IOException {
+        List<String> warnings = new ArrayList<>();
+        slowSignatures(settings.jwt()).ifPresent(warnings::add);
+        Stream<TokenHistory.Value> keys = KeySet.read(settings.jwtSettings()).values();
+        if (settings.jwt().flatMap(JwtSettings::providerSetting).isPresent()) {
+            ProviderKeys provider = new ProviderKeys(settings.jwtSettings());
+            Optional<String> problem = provider.probe();
+            if (provider.current().size() == 0) {
+                return new Probe(problem, warnings);
+            }
+            problem.ifPresent(warnings::add);
+            keys = Stream.concat(keys, provider.current().values());
+        }
+        if (settings.visitors().isPresent()) {
+            keys = Stream.concat(keys, VisitorTokens.values(settings.visitors().get()));
+        }
+        return new Probe(
+                TokenHistory.conflict(data.map(TokenHistory::read).orElse(List.of()), settings, keys), warnings);
     }
 
     private static Optional<String> slowSignatures(Optional<JwtSettings> jwt) {
@@ -161,6 +184,10 @@ public final class Auth implements Monitored, AutoCloseable {
     /** Returns the authenticator of the public port. */
     public Credentials credentials() {
         return credentials;
+    }
+
+    public AuthReadiness readiness() {
+        return readiness;
     }
 
     /** Returns the gate of the admin port; empty if that port has no credentials. */
@@ -223,6 +250,7 @@ public final class Auth implements Monitored, AutoCloseable {
     public void checkHealth(HealthCheck check) {
         files.forEach(file -> file.checkHealth(check));
         provider.ifPresent(keys -> keys.checkHealth(check));
+        readiness.checkHealth(check);
         slowSignatures(jwt).ifPresent(check::warn);
         if (check.metrics().increase("likewise_logging_dropped_total", "log", "audit") > 0) {
             check.raise(Alert.AUDIT_LOG_INCOMPLETE, "", List.of(), check.node());

@@ -3,6 +3,7 @@ package dev.likewise.node.http.auth;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.config.AuthSettings.ClaimSettings;
+import dev.likewise.node.http.auth.TokenHistory.Value;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.util.HashSet;
@@ -52,18 +53,29 @@ final class ClaimRules {
         this.settings = settings;
     }
 
-    /** Returns the caller, including the end of the validity period. This does not check the current time. */
-    Caller caller(JsonNode claims) throws RejectedToken {
+    /**
+     * Returns the caller, including the end of the validity period. This does not check the current time.
+     *
+     * @param needed receives the values of the settings on which the result depends
+     */
+    Caller caller(JsonNode claims, List<Value> needed) throws RejectedToken {
         if (settings.issuer().isPresent()
                 && !settings.issuer().get().equals(claims.path("iss").textValue())) {
             throw mismatch(TokenFault.ISSUER, claims, "iss", "jwt-issuer");
+        }
+        String issuer = claims.path("iss").asText();
+        if (settings.issuer().isPresent()
+                || issuer.isEmpty()
+                || QUOTABLE.matcher(issuer).matches()) {
+            // Even if it is not checked, so that the setting can be added later.
+            needed.add(new Value("jwt-issuer", issuer));
         }
         for (Marker marker : OTHER_PURPOSES) {
             if (marker.isIn(claims)) {
                 throw RejectedToken.of("the claim " + marker.claim() + " shows that this is not an access token");
             }
         }
-        checkAudience(claims);
+        needed.add(new Value("jwt-audience", audience(claims)));
         for (Marker marker : ANONYMOUS) {
             if (!settings.allowsAnonymous() && marker.isIn(claims)) {
                 throw RejectedToken.of(
@@ -75,7 +87,7 @@ final class ClaimRules {
         if (!claims.hasNonNull("exp")) {
             throw RejectedToken.of("the token has no claim exp, so it never expires");
         }
-        return new Caller(user(claims), scopes(claims), false, millis(claims, "exp") + LEEWAY_MILLIS);
+        return new Caller(user(claims, needed), scopes(claims, needed), false, millis(claims, "exp") + LEEWAY_MILLIS);
     }
 
     /** Returns the start of the validity period, in epoch milliseconds. */
@@ -83,15 +95,16 @@ final class ClaimRules {
         return claims.hasNonNull("nbf") ? millis(claims, "nbf") - LEEWAY_MILLIS : Long.MIN_VALUE;
     }
 
-    private void checkAudience(JsonNode claims) throws RejectedToken {
+    /** Returns the accepted audience that the token names; an empty string if neither has any. */
+    private String audience(JsonNode claims) throws RejectedToken {
         if (settings.audiences().isEmpty() && !claims.hasNonNull("aud")) {
-            return;
+            return "";
         }
         // Cognito's access tokens name only the application that requested them.
         String name = !claims.hasNonNull("aud") && claims.hasNonNull("client_id") ? "client_id" : "aud";
         for (JsonNode audience : elements(claims.path(name))) {
             if (audience.isTextual() && settings.audiences().contains(audience.textValue())) {
-                return;
+                return audience.textValue();
             }
         }
         // RFC 7519, 4.1.3: a recipient that does not find itself in the claim must reject the token.
@@ -108,12 +121,13 @@ final class ClaimRules {
         return RejectedToken.of(fault, "the claim " + name + " does not match " + setting + found);
     }
 
-    private String user(JsonNode claims) throws RejectedToken {
+    private String user(JsonNode claims, List<Value> needed) throws RejectedToken {
         for (String name : settings.userClaims()) {
             JsonNode claim = find(claims, name);
             if (isAbsent(claim)) {
                 continue;
             }
+            needed.add(new Value("jwt-user-claim", name));
             try {
                 return Ids.checkUnreserved(name, claim.isTextual() || claim.isIntegralNumber() ? claim.asText() : "");
             } catch (IllegalArgumentException e) {
@@ -130,10 +144,13 @@ final class ClaimRules {
      * Collects the scopes from space-separated strings (RFC 8693) and arrays of strings. Only {@code scope} has a
      * standard type. An application may use the other claims for anything, so other values in them grant nothing.
      */
-    private Set<String> scopes(JsonNode claims) throws RejectedToken {
+    private Set<String> scopes(JsonNode claims, List<Value> needed) throws RejectedToken {
         Set<String> scopes = new HashSet<>();
         for (String name : settings.scopeClaims()) {
             JsonNode claim = find(claims, name);
+            if (!isAbsent(claim)) {
+                needed.add(new Value("jwt-scope-claim", name));
+            }
             for (JsonNode value : elements(claim)) {
                 if (value.isTextual()) {
                     // An element is not split, because the role "may not moderate" must not grant "moderate".

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
@@ -96,7 +97,8 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
 
     /** Identifies the settings with which keys are fetched. */
     String source() {
-        return url() + " " + settings.claims().issuer().orElse("");
+        return url() + " " + settings.claims().issuer().orElse("") + " "
+                + settings.caFile().map(Path::toString).orElse("");
     }
 
     private String issuer() {
@@ -195,17 +197,12 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
     }
 
     private KeySourceException failure(URI url, String issue) {
-        return new KeySourceException(settings.providerSetting().orElseThrow() + ": " + url + " " + issue);
-    }
-
-    /** Downloads the keys once, and returns why they cannot be used; empty if they can. */
-    Optional<String> probe() {
-        try {
-            return whyUnusable(
-                    KeySet.of(url().toString(), getJWKSet(null, 0, null).getKeys()));
-        } catch (KeySourceException e) {
-            return Optional.of(e.getMessage());
-        }
+        String withoutProvider =
+                settings.secretFile().isPresent() && settings.jwksUrl().isEmpty()
+                        ? "; if you sign all tokens with jwt-secret-file, set jwt-jwks-url=disabled"
+                        : "";
+        return new KeySourceException(
+                settings.providerSetting().orElseThrow() + ": " + url + " " + issue + withoutProvider);
     }
 
     /** Returns why these keys are of no use, or empty if at least one is usable. */

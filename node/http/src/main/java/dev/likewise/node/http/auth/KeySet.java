@@ -64,10 +64,21 @@ final class KeySet {
     /**
      * One key. Thread-safe.
      *
+     * @param source the setting that names its file, or the identity provider's URL
      * @param id its {@code kid}; {@code null} if it has none
      * @param fingerprint see {@link KeySet#fingerprint(JWK)}
      */
-    record TokenKey(String id, Set<JWSAlgorithm> algorithms, SignatureProvider.Verifier verifier, String fingerprint) {
+    record TokenKey(
+            String source,
+            String id,
+            Set<JWSAlgorithm> algorithms,
+            SignatureProvider.Verifier verifier,
+            String fingerprint) {
+        /** Returns this key as it appears in the history. */
+        TokenHistory.Value value() {
+            return TokenHistory.Value.ofKey(source.startsWith("jwt-") ? source : "jwt-jwks-url", fingerprint);
+        }
+
         /** Whether this key made the signature. Takes from microseconds to milliseconds. */
         boolean signed(JWSHeader header, byte[] content, Base64URL signature) {
             try {
@@ -99,6 +110,10 @@ final class KeySet {
 
     boolean contains(String fingerprint) {
         return fingerprints.contains(fingerprint);
+    }
+
+    Stream<TokenHistory.Value> values() {
+        return keys.stream().map(TokenKey::value);
     }
 
     int size() {
@@ -170,7 +185,7 @@ final class KeySet {
     /**
      * Returns those keys that can verify signatures, and logs a warning for each other one that is meant to.
      *
-     * @param source where the keys are from, for the log
+     * @param source see {@link TokenKey}
      */
     static KeySet of(String source, List<JWK> keys) {
         List<TokenKey> usable = new ArrayList<>();
@@ -178,7 +193,11 @@ final class KeySet {
             try {
                 if (isForSignatures(key)) {
                     usable.add(new TokenKey(
-                            key.getKeyID(), algorithms(key), SignatureProvider.NATIVE.verifier(key), fingerprint(key)));
+                            source,
+                            key.getKeyID(),
+                            algorithms(key),
+                            SignatureProvider.NATIVE.verifier(key),
+                            fingerprint(key)));
                 }
             } catch (JOSEException | GeneralSecurityException | RuntimeException e) {
                 LOG.warn("{}: skipping key {} of {}: {}", source, keys.indexOf(key) + 1, keys.size(), e.getMessage());

@@ -21,7 +21,10 @@ import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
@@ -91,6 +94,28 @@ final class ProviderKeys implements Monitored {
         poll();
         trigger = worker.repeatOnDemand(POLL, this::poll);
         worker.repeat(Duration.ofMillis(settings.refreshMillis()), this::requestFetch);
+        // A process without keys is not ready, so no token arrives that would cause a fetch.
+        worker.repeat(RATE_INTERVAL, () -> whyMissing().ifPresent(reason -> requestFetch()));
+    }
+
+    /** Fetches the keys once, without saving them, and returns why that has failed. Blocks. */
+    Optional<String> probe() {
+        try {
+            install(endpoint.getJWKSet(JWKSetCacheRefreshEvaluator.forceRefresh(), 0, null));
+        } catch (KeySourceException e) {
+            fetchFailure = Optional.of(e.getMessage());
+        }
+        return problem();
+    }
+
+    /** Returns why no usable key is known, or empty if one is. */
+    Optional<String> whyMissing() {
+        KeySet known = keys;
+        return known.size() > 0 ? Optional.empty() : fetchFailure.or(() -> endpoint.whyUnusable(known));
+    }
+
+    private Optional<String> problem() {
+        return fetchFailure.or(() -> endpoint.whyUnusable(keys));
     }
 
     /** Never blocks. */
@@ -179,26 +204,39 @@ final class ProviderKeys implements Monitored {
                 endpoint.url());
     }
 
-    /** Rejects a cache file that holds an operator's own keys, because saving would destroy them. Blocks. */
-    static void requireReplaceable(JwtSettings settings) throws KeyFileException {
-        Optional<Path> json = settings.cacheFile().filter(file -> {
-            try (InputStream in = Files.newInputStream(file)) {
-                return in.read() == '{';
-            } catch (IOException missing) {
-                return false;
-            }
-        });
-        if (json.isPresent()) {
-            throw new KeyFileException(
-                    "jwt-cache-file",
-                    json.get(),
-                    "holds JSON",
-                    "a file to overwrite; your own keys belong in jwt-jwks-file",
-                    null);
+    /**
+     * Rejects a cache file that cannot be written, or that holds something else, which saving would destroy. A full disk
+     * is no reason not to start. Writes nothing, and blocks.
+     */
+    static void requireReplaceable(Path file) throws KeyFileException {
+        Path directory = file.toAbsolutePath().getParent();
+        while (directory != null && !Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            directory = directory.getParent();
         }
+        if (Files.isDirectory(file) || !Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new KeyFileException(
+                    "jwt-cache-file", file, "cannot be written", "a file in a writable directory", null);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            String start = new String(in.readNBytes(5), StandardCharsets.ISO_8859_1);
+            if (start.matches("|http[s:]") || file.endsWith(JwtSettings.OWN_CACHE)) {
+                return;
+            }
+        } catch (NoSuchFileException e) {
+            return;
+        } catch (IOException e) {
+            throw new KeyFileException(
+                    "jwt-cache-file", file, "cannot be read: " + Trees.reason(e), "a file of this process", e);
+        }
+        throw new KeyFileException(
+                "jwt-cache-file",
+                file,
+                "holds something else",
+                "a new file; your own keys belong in jwt-jwks-file",
+                null);
     }
 
-    /** The file names its source, so that the keys of one provider are never used for another. */
+    /** The file names its source, so that saved keys are never used for another provider, and hide no wrong setting. */
     private void load(Path file) {
         try {
             List<String> lines = CheckedText.read(file).orElse(List.of());
@@ -249,7 +287,7 @@ final class ProviderKeys implements Monitored {
 
     @Override
     public void checkHealth(HealthCheck check) {
-        fetchFailure.or(() -> endpoint.whyUnusable(keys)).ifPresent(reason -> {
+        problem().ifPresent(reason -> {
             Step fetch = check.machine()
                     .shell("check what the provider responds:", "curl -iL " + Formats.quoted(endpoint.url()));
             check.raise(

@@ -13,6 +13,7 @@ import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.http.auth.KeySet.TokenKey;
+import dev.likewise.node.http.auth.TokenHistory.Value;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.json.Json;
@@ -21,9 +22,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.text.ParseException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -46,6 +49,8 @@ final class TokenVerifier {
     private final ClaimRules rules;
     private final WatchedFiles<FileKeys> files;
     private final Supplier<KeySet> providerKeys;
+    private final TokenHistory history = new TokenHistory();
+    private final Map<String, Value> keySources;
 
     /** All tokens of a key usually have the same header, and parsing it takes a tenth as long as an RS256 check. */
     private final Cache<String, JWSHeader> headers = Caffeine.newBuilder()
@@ -71,6 +76,7 @@ final class TokenVerifier {
         this.accounts = settings.jwt();
         this.rules = new ClaimRules(settings.jwtSettings().claims());
         this.providerKeys = providerKeys;
+        this.keySources = TokenHistory.keySources(settings);
         this.files = new WatchedFiles<>(
                 paths,
                 () -> new FileKeys(
@@ -81,6 +87,20 @@ final class TokenVerifier {
     /** Returns the key files, which the caller must poll. */
     WatchedFiles<?> files() {
         return files;
+    }
+
+    /** Returns what the accepted tokens have needed. */
+    TokenHistory history() {
+        return history;
+    }
+
+    /** Returns all current keys, as they appear in the history. */
+    Stream<Value> keys() {
+        return Stream.of(
+                        files.current().accounts().values(),
+                        providerKeys.get().values(),
+                        visitors().stream().flatMap(VisitorTokens::values))
+                .flatMap(keys -> keys);
     }
 
     /** Returns the visitor token service with the current keys. */
@@ -98,7 +118,9 @@ final class TokenVerifier {
         Optional<VisitorTokens> visitors = visitors();
         if (visitors.isPresent() && VisitorTokens.isToken(token)) {
             VerifiedToken visitor = visitors.get().verify(token);
-            return revocable(visitor.at(nowMillis), visitor.fromMillis(), visitor.signer());
+            Caller caller = visitor.at(nowMillis);
+            record(VisitorTokens.valueOf(visitor.signer()), new ArrayList<>());
+            return revocable(caller, visitor.fromMillis(), visitor.signer());
         }
         if (accounts.isEmpty()) {
             throw RejectedToken.of("this node accepts only visitor tokens; accounts need auth jwt,visitor");
@@ -114,18 +136,28 @@ final class TokenVerifier {
         }
         JsonNode claims = claims(parts[1]);
         long fromMillis = ClaimRules.fromMillis(claims);
-        Caller caller = requireValidAt(nowMillis, rules.caller(claims), fromMillis);
+        List<Value> needed = new ArrayList<>();
+        Caller caller = requireValidAt(nowMillis, rules.caller(claims, needed), fromMillis);
         byte[] signed = token.substring(0, token.lastIndexOf('.')).getBytes(StandardCharsets.US_ASCII);
-        return revocable(caller, fromMillis, signer(header, signed, new Base64URL(parts[2])));
+        TokenKey signer = signer(header, signed, new Base64URL(parts[2]));
+        record(signer.value(), needed);
+        return revocable(caller, fromMillis, signer.fingerprint());
     }
 
-    /** Returns the fingerprint of the key that made a signature. */
-    private String signer(JWSHeader header, byte[] signed, Base64URL signature) throws RejectedToken {
+    /** Adds a token's key, and then its source, to the other values that it has needed, and all of them to the history. */
+    private void record(Value key, List<Value> needed) {
+        needed.add(key);
+        needed.add(keySources.get(key.setting()));
+        history.add(needed);
+    }
+
+    /** Returns the key that made a signature. */
+    private TokenKey signer(JWSHeader header, byte[] signed, Base64URL signature) throws RejectedToken {
         boolean tried = false;
         for (KeySet keys : List.of(files.current().accounts(), providerKeys.get())) {
             for (TokenKey key : keys.candidates(header)) {
                 if (key.signed(header, signed, signature)) {
-                    return key.fingerprint();
+                    return key;
                 }
                 tried = true;
             }

@@ -30,6 +30,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Issues and verifies visitor tokens and proof-of-work challenges (ADR 0029). Both are HS256 JWTs whose subject is a
@@ -87,6 +88,24 @@ public final class VisitorTokens {
 
     boolean contains(String fingerprint) {
         return fingerprints.contains(fingerprint);
+    }
+
+    Stream<TokenHistory.Value> values() {
+        return fingerprints.stream().map(VisitorTokens::valueOf);
+    }
+
+    /** Like {@link #values()}, but writes nothing. A generated key that has yet to be created or repaired is left out. */
+    static Stream<TokenHistory.Value> values(VisitorSettings settings) throws KeyFileException {
+        return settings.generatesKey() && new VisitorKeyFile(settings.keyFile()).isMissingOrDamaged()
+                ? Stream.empty()
+                : readKeys(settings).stream()
+                        .map(key -> valueOf(
+                                KeySet.fingerprint("visitor-key-file", key.getBytes(StandardCharsets.ISO_8859_1))));
+    }
+
+    /** Returns a key as it appears in the history. */
+    static TokenHistory.Value valueOf(String fingerprint) {
+        return TokenHistory.Value.ofKey("visitor-key-file", fingerprint);
     }
 
     private static SecretFile keyFile(Path path) {

@@ -140,7 +140,7 @@ class SignatureProviderTest {
     private static void assertVerdicts(JWK key, JWSHeader header, List<byte[]> valid, List<byte[]> malformed)
             throws Exception {
         for (SignatureProvider provider : SignatureProvider.values()) {
-            TokenKey verifier = new TokenKey(null, Set.of(), provider.verifier(key.toPublicJWK()), "");
+            TokenKey verifier = new TokenKey("test", null, Set.of(), provider.verifier(key.toPublicJWK()), "");
             assertThat(malformed)
                     .as(provider.name())
                     .noneMatch(signature -> verifier.signed(header, CONTENT, Base64URL.encode(signature)));

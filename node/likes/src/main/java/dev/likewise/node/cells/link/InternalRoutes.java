@@ -34,10 +34,15 @@ public final class InternalRoutes {
 
     /** Builds the request for one of these routes. */
     public static ForwardedRead.Builder call(String target, Collection<String> posts) {
+        return call(target, new PostIds(List.copyOf(posts)));
+    }
+
+    /** Builds the request for a route that takes something other than posts. */
+    public static ForwardedRead.Builder call(String target, Record body) {
         return ForwardedRead.newBuilder()
                 .setMethod(HttpMethod.GET.name())
                 .setTarget(target)
-                .setBody(ByteString.copyFromUtf8(Json.text(new PostIds(List.copyOf(posts)))));
+                .setBody(ByteString.copyFromUtf8(Json.text(body)));
     }
 
     /** Parses the body of a response. */

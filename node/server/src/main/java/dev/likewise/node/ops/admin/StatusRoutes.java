@@ -80,7 +80,9 @@ public final class StatusRoutes implements Feature {
     private static List<String> reasons(Services services, String purpose) {
         String best = services.view().hasServingSibling() ? "writes" : "reads";
         return switch (purpose == null ? best : purpose) {
-            case "reads" -> services.view().notReadable().stream().toList();
+            case "reads" ->
+                services.view().notReadable().or(services.authReadiness()::notReady).stream()
+                        .toList();
             case "writes" -> reasons(services);
             default -> throw ServiceException.field("for", "for: '" + purpose + "' (expected: reads or writes)");
         };
@@ -89,7 +91,7 @@ public final class StatusRoutes implements Feature {
     /** Returns the reasons why the node does not serve both reads and writes, or an empty list if it does. */
     private static List<String> reasons(Services services) {
         List<String> reasons = new ArrayList<>();
-        services.view().notReady().ifPresent(reasons::add);
+        services.notReady().ifPresent(reasons::add);
         services.writes()
                 .delegate()
                 .rejection()

@@ -444,7 +444,7 @@ public class BearerTokenTest {
         ApiSettings settings =
                 TestSettings.with(TestSettings.auth(Optional.empty(), LikersVisibility.USERS, Optional.of(missing)));
 
-        assertThatThrownBy(() -> Auth.requireReadable(settings.auth()))
+        assertThatThrownBy(() -> Auth.requireReadable(settings.auth(), Optional.empty()))
                 .isInstanceOf(KeyFileException.class)
                 .hasMessageStartingWith("admin-credentials-file: '" + missing + "' cannot be read: no such file");
     }

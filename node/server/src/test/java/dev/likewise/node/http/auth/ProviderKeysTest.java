@@ -449,11 +449,13 @@ class ProviderKeysTest {
     }
 
     @Test
-    void unwritableCacheIsReported() throws IOException {
-        Path blocked = Files.writeString(dir.resolve("file"), "").resolve("keys");
+    void cacheThatBecomesUnwritableIsReported() throws IOException {
+        Path blocked = dir.resolve("keys");
         start(config.with("jwt-cache-file", blocked.toString()));
+        Files.createDirectory(dir.resolve("keys.new"));
+        publish(SECOND);
 
-        assertThat(like(token(FIRST)).status()).isEqualTo(201);
+        assertThat(like(token(SECOND)).status()).isEqualTo(201);
         await().until(() -> node.view().warnings().toString().contains("jwt-cache-file: '" + blocked));
     }
 
@@ -500,19 +502,17 @@ class ProviderKeysTest {
     @Test
     void checkExplainsWhyDiscoveryFails() {
         config = config.with("peer", "127.0.0.1:1");
-        assertThat(Preflight.check(config.with("jwt-ca-file")))
-                .anyMatch(warning -> warning.contains("set jwt-ca-file"));
-        assertThat(Preflight.check(config.with("jwt-issuer", base + "/realm/")))
-                .anyMatch(warning ->
-                        warning.contains("describes " + base + "/realm, not " + base + "/realm/: set jwt-issuer"));
+        assertThatThrownBy(() -> Preflight.check(config.with("jwt-ca-file"))).hasMessageContaining("set jwt-ca-file");
+        assertThatThrownBy(() -> Preflight.check(config.with("jwt-issuer", base + "/realm/")))
+                .hasMessageContaining("describes " + base + "/realm, not " + base + "/realm/: set jwt-issuer");
 
         discovery = describing(base + "/realm", "http://127.0.0.1:1/keys");
-        assertThat(Preflight.check(config)).anyMatch(warning -> warning.contains("publishes its keys without TLS"));
+        assertThatThrownBy(() -> Preflight.check(config)).hasMessageContaining("publishes its keys without TLS");
         for (HttpHandler wrong :
                 List.of(responding(200, "<html>"), responding(200, "{}"), describing(base + "/realm", "file:///k"))) {
             discovery = wrong;
-            assertThat(Preflight.check(config))
-                    .anyMatch(warning -> warning.contains("is not an OpenID Connect discovery"));
+            assertThatThrownBy(() -> Preflight.check(config))
+                    .hasMessageContaining("is not an OpenID Connect discovery");
         }
     }
 }

@@ -1,0 +1,108 @@
+package dev.likewise.node.http.auth;
+
+import dev.likewise.node.config.AuthSettings;
+import dev.likewise.node.http.auth.TokenHistory.Value;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Notice;
+import dev.likewise.node.work.Worker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a process that has just started from being ready while it would reject its users' tokens, so that a rolling
+ * update with a wrong setting stops there (ADR 0076). It needs the identity provider's keys, and settings that fit the
+ * {@link TokenHistory}. Once it has both, neither a client nor the provider can make it unready again. Thread-safe.
+ */
+public final class AuthReadiness {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthReadiness.class);
+    private static final Duration SAVE_DELAY = Duration.ofMillis(10);
+
+    private final AuthSettings settings;
+    private final Optional<TokenVerifier> verifier;
+    private final Optional<ProviderKeys> provider;
+    private final Worker worker;
+
+    /** The history of other processes; empty while a gateway has yet to receive it. */
+    private volatile Optional<List<Value>> inherited = Optional.of(List.of());
+
+    private volatile boolean wasReady;
+
+    /** @param verifier empty if the process uses no tokens */
+    AuthReadiness(
+            AuthSettings settings, Optional<TokenVerifier> verifier, Optional<ProviderKeys> provider, Worker worker) {
+        this.settings = settings;
+        this.verifier = verifier;
+        this.provider = provider;
+        this.worker = worker;
+    }
+
+    /** Returns the history of this process; empty if it uses no tokens. */
+    public Optional<TokenHistory> history() {
+        return verifier.map(TokenVerifier::history);
+    }
+
+    /** Continues the history in a node's data directory. Call it before the ports open. Blocks. */
+    public void keepHistoryIn(Path data) {
+        history().ifPresent(history -> {
+            history.add(TokenHistory.read(data));
+            history.onChange(worker.repeatOnDemand(SAVE_DELAY, () -> {
+                try {
+                    history.write(data);
+                } catch (IOException e) {
+                    // The node reports a full or failing disk itself.
+                    LOG.info("Cannot save {}: {}", data.resolve(TokenHistory.FILE), e.toString());
+                }
+                return false;
+            }));
+        });
+    }
+
+    /** Keeps a gateway unready until {@link #inherit}. Call it before the ports open. */
+    public void expectInheritedHistory() {
+        inherited = Optional.empty();
+    }
+
+    /** Replaces the history of the other gateways. */
+    public void inherit(List<Value> history) {
+        inherited = Optional.of(history);
+    }
+
+    /** Returns why the process must not receive clients yet, with the remedy; empty if it may. Never blocks. */
+    public Optional<String> notReady() {
+        if (wasReady) {
+            return Optional.empty();
+        }
+        Optional<String> reason = provider.flatMap(ProviderKeys::whyMissing)
+                .or(() -> inherited.isEmpty()
+                        ? Optional.of("no node has reported yet which tokens the other gateways accept")
+                        : conflict());
+        if (reason.isEmpty()) {
+            wasReady = true;
+        }
+        return reason;
+    }
+
+    private Optional<String> conflict() {
+        return verifier.flatMap(tokens -> TokenHistory.conflict(
+                Stream.concat(inherited.orElse(List.of()).stream(), tokens.history().values().stream())
+                        .toList(),
+                settings,
+                tokens.keys()));
+    }
+
+    /** Missing keys have their own alert. */
+    void checkHealth(HealthCheck check) {
+        if (notReady().isPresent()) {
+            conflict().ifPresent(reason -> {
+                check.raise(Notice.TOKEN_SETTINGS_CHANGED.issue(check.node(), reason + ".", List.of()));
+                check.warn(reason);
+            });
+        }
+    }
+}

@@ -15,7 +15,12 @@ public enum Units {
     /** Bytes: {@code KiB}, {@code MiB}, {@code GiB}, or no unit. */
     SIZE(Map.of("", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30)),
     /** Milliseconds: {@code ms}, {@code s}, {@code min} or {@code m}, {@code h}, {@code d}. The unit is required. */
-    DURATION(Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L));
+    DURATION(Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L)),
+    /** A {@link #DURATION} that may be months long. It has no unit {@code m}, which a writer may take for months. */
+    PERIOD(Map.of("ms", 1L, "s", 1_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L));
+
+    /** Tells the writer of a rejected {@link #PERIOD} what to write instead. */
+    public static final String PERIOD_EXAMPLES = "such as 180d for six months, 12h, or 6min for six minutes";
 
     private static final Pattern QUANTITY = Pattern.compile("([0-9]{1,18})([A-Za-z]*)");
 

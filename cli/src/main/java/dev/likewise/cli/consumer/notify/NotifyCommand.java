@@ -1,5 +1,6 @@
 package dev.likewise.cli.consumer.notify;
 
+import dev.likewise.cli.base.DurationConverter.LongPeriod;
 import dev.likewise.cli.consumer.ConsumerCommand;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.shell.Failure;
@@ -72,6 +73,7 @@ public final class NotifyCommand extends ConsumerCommand {
             names = "--age-max",
             paramLabel = "TIME",
             defaultValue = "24h",
+            converter = LongPeriod.class,
             description = "Do not notify of anything that is older than this (default: 24h).")
     Duration ageMax;
 

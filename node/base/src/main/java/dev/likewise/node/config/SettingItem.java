@@ -118,9 +118,12 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
             return setting.expected();
         }
         if (!setting.range().isEmpty()) {
-            Units units = units();
-            return (units == Units.SIZE ? "a size from " : units == Units.DURATION ? "a duration from " : "")
-                    + setting.range();
+            return switch (units()) {
+                case COUNT -> setting.range();
+                case SIZE -> "a size from " + setting.range();
+                case DURATION -> "a duration from " + setting.range();
+                case PERIOD -> "a duration from " + setting.range() + ", " + Units.PERIOD_EXAMPLES;
+            };
         }
         if (setting.pattern().equals(Setting.ID)) {
             return "1 to 32 of the characters a-z, 0-9 and '-'";
@@ -147,6 +150,9 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
 
     private Units units() {
         String range = setting.range();
+        if (range.matches(".* to [0-9]{2,}d")) {
+            return Units.PERIOD;
+        }
         return range.endsWith("iB") ? Units.SIZE : range.matches(".*[0-9]") ? Units.COUNT : Units.DURATION;
     }
 

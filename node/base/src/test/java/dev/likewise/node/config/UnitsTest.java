@@ -32,11 +32,22 @@ class UnitsTest {
         "DURATION, 1.5s",
         "DURATION, 2M",
         "DURATION, 999999999999999999d",
+        "PERIOD, 6m",
         "SIZE, 2m",
         "COUNT, 1s"
     })
     void anythingElseIsRejected(Units units, String text) {
         assertThatThrownBy(() -> units.parse(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"events-retention", "backup-age-limit", "comment-edit-time", "audit-interval", "scrub-interval"})
+    void settingsThatMayLastMonthsRejectTheAmbiguousUnit(String name) {
+        SettingItem item = NodeConfig.ITEMS.get(name);
+
+        assertThatThrownBy(() -> item.parse("6m")).isInstanceOf(IllegalArgumentException.class);
+        assertThat(item.expected()).contains("180d for six months", "6min");
+        assertThat(item.parse("6min")).isEqualTo(360_000L);
     }
 
     @Test

@@ -139,6 +139,11 @@ public final class ExportCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
+        if (file.toString().matches("[a-z]+")) {
+            // Otherwise 'likewise export list' would leave all data in a file that erasures do not reach.
+            throw Failure.usage(
+                    "export has no command '" + file + "': to write a file of this name, specify ./" + file);
+        }
         if (isToFile() && Files.exists(file) && !(force && Files.isRegularFile(file))) {
             throw fileExists();
         }

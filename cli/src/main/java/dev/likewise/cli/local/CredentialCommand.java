@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,6 +33,11 @@ import picocli.CommandLine.Parameters;
 public final class CredentialCommand extends BaseCommand {
     private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
 
+    /** Whoever types one of these as the name wants a subcommand, and not another valid token. */
+    private static final Set<String> VERBS = Set.of(
+            "add", "create", "delete", "help", "list", "ls", "new", "remove", "revoke", "rm", "rotate", "show",
+            "verify");
+
     @Parameters(paramLabel = "NAME", description = "Who or what uses the token. The audit log shows this name.")
     String name;
 
@@ -51,6 +57,11 @@ public final class CredentialCommand extends BaseCommand {
 
     @Override
     protected int run(Output output) {
+        if (VERBS.contains(name)) {
+            throw Failure.usage(
+                    "credential has no command '" + name + "': to create a token, give the name of its user;"
+                            + " to list or revoke tokens, read or edit " + file);
+        }
         Role granted = Role.of(role)
                 .orElseThrow(() -> Failure.usage("--role: " + role + " (expected: " + AdminCredentials.ROLES + ")"));
         try {

@@ -157,7 +157,7 @@ backup:
   timeZone: ""
   # LikewiseBackupOld fires if the newest backup is older. Use one and a half times the interval of the schedule.
   ageLimit: 36h
-  # Older backups are deleted after each successful one. Empty keeps all.
+  # Each new backup expires after this time, and a later one then deletes it. Write months as days. Empty keeps all.
   keep: 7d
   suspend: false
   backoffLimit: 4

@@ -193,6 +193,10 @@ final class ErrorReport {
                     .orElseGet(() -> suggestion(word, line.getSubcommands().keySet().stream()));
             return "no command '" + word + "'" + hint;
         }
+        if (!line.getSubcommands().isEmpty()) {
+            return "no command '" + word + "' (expected: "
+                    + String.join(" or ", line.getSubcommands().keySet()) + ", or only options)";
+        }
         return "'" + word + "' is an unexpected argument";
     }
 

@@ -1,6 +1,7 @@
 package dev.likewise.cli;
 
 import dev.likewise.cli.backup.BackupCommand;
+import dev.likewise.cli.backup.ListBackupsCommand;
 import dev.likewise.cli.base.BaseCommand;
 import dev.likewise.cli.base.CommandGroup;
 import dev.likewise.cli.base.DurationConverter;
@@ -128,7 +129,8 @@ public final class Likewise extends CommandGroup {
                         command(new ImportCommand(), "Import likes from a dump or an archive"),
                         command(new ExportCommand(), "Export likes, comments and settings"),
                         command(new EraseCommand(), "Erase users or posts in all regions"),
-                        command(new BackupCommand(), "Back up the store of a running node, or verify a backup")
+                        command(new BackupCommand(), "Back up a running node, or list and verify backups")
+                                .addSubcommand(command(new ListBackupsCommand(), "List backups and their expiry"))
                                 .addSubcommand(command(new VerifyBackupCommand(), "Check every file of a backup")),
                         command(new RestoreCommand(), "Restore a backup into a data directory"),
                         command(new SalvageCommand(), "List or remove quarantined stores")));

@@ -1,8 +1,10 @@
 package dev.likewise.cli.backup;
 
+import dev.likewise.cli.backup.StoredBackup.State;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
+import dev.likewise.cli.base.DurationConverter.LongPeriod;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.consumer.archive.ArchiveOptions;
 import dev.likewise.cli.consumer.archive.ArchiveStorage;
@@ -20,6 +22,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
@@ -29,7 +32,6 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code likewise backup}. */
 @Command(
@@ -44,7 +46,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  likewise backup --to s3://cold/backups --keep 7d --yes",
-            "  likewise backup before-upgrade --to /var/backups --admin http://127.0.0.1:7081",
+            "  likewise backup --name before-upgrade --to /var/backups --admin http://127.0.0.1:7081",
+            "  likewise backup list /var/backups",
             "  likewise backup verify /var/backups/before-upgrade"
         })
 public final class BackupCommand extends ClientCommand {
@@ -55,10 +58,10 @@ public final class BackupCommand extends ClientCommand {
     private static final Duration PREPARATION_TIMEOUT = Duration.ofDays(1);
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(2);
 
-    @Parameters(
+    @Option(
+            names = "--name",
             paramLabel = "NAME",
-            arity = "0..1",
-            description = "A new name for a backup that --keep never deletes: letters, digits, '.', '_' and '-'."
+            description = "A new name for a backup that never expires: letters, digits, '.', '_' and '-'."
                     + " Default: CLUSTER[.CELL].REGION.CLUSTER_ID/TIME-NODE.")
     String name;
 
@@ -71,8 +74,10 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--keep",
             paramLabel = "TIME",
-            description = "After a successful backup, delete the unnamed ones of the same cluster, cell and region that"
-                    + " are older than this. Default: keep all.")
+            converter = LongPeriod.class,
+            description = "Let this backup expire after this time, for example 7d. Once it is complete, delete those of"
+                    + " the same cluster, cell and region whose own expiry has passed. Default: it never expires, and"
+                    + " nothing is deleted.")
     Duration keep;
 
     @Mixin
@@ -105,7 +110,14 @@ public final class BackupCommand extends ClientCommand {
 
     private record Preview(String replica, String to, List<String> expired, boolean dryRun) {}
 
-    private record Made(String replica, String at, long bytes, String path, List<String> deleted) {}
+    private record Made(
+            String replica,
+            String at,
+            long bytes,
+            String path,
+            Optional<Instant> expires,
+            List<String> deleted,
+            List<String> notDeleted) {}
 
     @Override
     protected int run(Output output) {
@@ -114,8 +126,9 @@ public final class BackupCommand extends ClientCommand {
             throw Failure.usage("--to is missing (expected: a directory, or s3://BUCKET/PREFIX)");
         }
         Optional.ofNullable(name).ifPresent(BackupCommand::checked);
-        rejectUnless(name == null, "on a backup with a NAME", "--keep");
+        rejectUnless(name == null, "on a backup with a --name, which never expires", "--keep");
         rejectUnless(to.startsWith("s3://"), "without an s3:// location", ArchiveOptions.names());
+        Optional.ofNullable(keep).flatMap(ArchiveOptions::doubtAboutKeep).ifPresent(output::warning);
         List<Source> sources = reachableNodes(output);
         try (ArchiveStorage storage = s3.open(LOCATION, to, trust(), shell.environment())) {
             BackupLocation location = new BackupLocation(storage);
@@ -123,14 +136,14 @@ public final class BackupCommand extends ClientCommand {
             String description = "would back up the store of " + first.status.replica() + " to " + Text.printable(to);
             if (confirmation.isDryRun()) {
                 List<String> expired = expired(
-                        location, first, first.series(first.status.clusterId().orElse("")), Instant.now());
+                        location, first, first.series(first.status.clusterId().orElse("")), Instant.now(), output);
                 output.result(
                         new Preview(first.status.replica(), to, expired, true),
-                        description + ", and delete " + Text.count(expired.size(), "older backup") + ".");
+                        description + ", and delete " + Text.count(expired.size(), "expired backup") + ".");
             } else {
                 confirmation.require(
                         shell,
-                        description + (keep == null ? "." : ", and delete older backups."),
+                        description + (keep == null ? "." : ", and delete expired backups."),
                         "yes",
                         "nothing was backed up");
                 backUp(sources, location, output);
@@ -143,7 +156,7 @@ public final class BackupCommand extends ClientCommand {
 
     private static String checked(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw Failure.usage("NAME: '" + Text.printable(name) + "' (expected: letters, digits, '.', '_' and '-',"
+            throw Failure.usage("--name: '" + Text.printable(name) + "' (expected: letters, digits, '.', '_' and '-',"
                     + " the first a letter or digit; --to specifies the directory)");
         }
         return name;
@@ -207,8 +220,12 @@ public final class BackupCommand extends ClientCommand {
         String series = source.series(backup.clusterId());
         String node = checked(source.status.node());
         String path = name != null ? name : BackupLocation.datedPath(series, backup.at(), node);
-        // One wrong clock must not make backups look old.
-        Instant now = Collections.min(List.of(backup.at(), Instant.now()));
+        // A wrong clock must neither make other backups look old, nor shorten the life of this one.
+        List<Instant> clocks =
+                List.of(backup.at(), Instant.now(), location.storage().now());
+        Instant now = Collections.min(clocks);
+        Optional<Instant> expires =
+                Optional.ofNullable(keep).map(Collections.max(clocks).truncatedTo(ChronoUnit.MILLIS)::plus);
         try {
             // This comes first, so that commands that are killed again and again do not fill the location.
             location.deleteAbandoned(series, node, now);
@@ -216,49 +233,78 @@ public final class BackupCommand extends ClientCommand {
             output.warning("cannot delete incomplete backups: " + e.getMessage());
         }
         AdminClient reader = source.client.withTimeout(READ_TIMEOUT);
-        location.write(path, backup, file -> content(reader, backup, file));
+        location.write(path, backup, expires, file -> content(reader, backup, file));
         if (source.status.lacksWrites()) {
             output.warning(node + " may lack other nodes' writes"
                     + source.status
                             .asOf()
-                            .map(time -> " since " + Text.time(time) + ", so no later backup")
+                            .map(time -> " since " + Text.time(time) + ", so no backup that expires later")
                             .orElse(", so no backup")
                     + " is deleted; see 'likewise status'");
         }
         all.stream().filter(source::hasWritesOf).forEach(one -> report(one, backup, Optional.empty(), output));
 
         long bytes = backup.files().stream().mapToLong(BackupFile::bytes).sum();
-        String where = location.storage().toString().replaceFirst("/*$", "/") + path;
+        String where = location.address(path);
         if (!output.isJson()) {
             output.line("backup of " + backup.replica() + " as of " + Text.time(backup.at()) + " in "
-                    + Text.printable(where) + ": " + Text.bytes(bytes));
+                    + Text.printable(where) + ": " + Text.bytes(bytes)
+                    + expires.map(time -> ", expires " + Text.time(time)).orElse(", never expires"));
         }
-        // All of these are older than the new backup.
-        List<String> expired = expired(location, source, series, now);
-        for (String old : expired) {
-            try {
-                location.delete(old);
-            } catch (IOException e) {
-                throw new IOException(
-                        "the new backup is complete, but " + old + " cannot be deleted: " + e.getMessage(), e);
+        List<String> deleted = new ArrayList<>();
+        List<String> notDeleted = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        try {
+            for (String old : expired(location, source, series, now, output)) {
+                try {
+                    location.delete(old);
+                    deleted.add(old);
+                    output.note("deleted " + Text.printable(old));
+                } catch (IOException e) {
+                    notDeleted.add(old);
+                    problems.add(old + " cannot be deleted: " + e.getMessage());
+                }
             }
-            output.note("deleted " + Text.printable(old));
+            if (keep != null) {
+                warnOfPredecessors(location, source.status, series, output);
+            }
+        } catch (IOException e) {
+            problems.add("expired ones cannot be deleted: "
+                    + ArchiveOptions.unusable(LOCATION, to, e).getMessage());
         }
-        if (keep != null) {
-            warnOfPredecessors(location, source.status, series, output);
+        // The command succeeds, because a scheduler would otherwise add backup after backup. The node raises an alert.
+        problems.replaceAll(problem -> "the new backup is complete, but " + problem);
+        problems.forEach(output::warning);
+        problems.stream().findFirst().ifPresent(first -> report(source, backup, Optional.of(first), output));
+        if (location.storage().hasKeptVersions()) {
+            output.note(ArchiveStorage.VERSIONS_KEPT);
         }
         if (output.isJson()) {
-            output.json(new Made(backup.replica(), Text.time(backup.at()), bytes, where, expired));
+            output.json(new Made(backup.replica(), Text.time(backup.at()), bytes, where, expires, deleted, notDeleted));
         }
     }
 
-    /** A backup from after the source's {@code asOf} may be the only one with the writes of another node. */
-    private List<String> expired(BackupLocation location, Source source, String series, Instant now)
+    /**
+     * Time stops at the source's {@code asOf}. That consults the clocks of the other regions too, and keeps the backups
+     * that may be the only ones with the writes of another node.
+     */
+    private List<String> expired(BackupLocation location, Source source, String series, Instant now, Output output)
             throws IOException {
         Optional<Instant> asOf = source.status.asOf();
-        return keep == null || asOf.isEmpty()
-                ? List.of()
-                : location.olderThan(series, Collections.min(List.of(now.minus(keep), asOf.get())));
+        if (keep == null || asOf.isEmpty()) {
+            return List.of();
+        }
+        List<StoredBackup> all = location.scheduled(series);
+        all.stream()
+                .filter(backup -> backup.state() == State.UNREADABLE)
+                .forEach(
+                        backup -> output.warning(
+                                Text.printable(location.address(backup.path()))
+                                        + " is kept, because its manifest or its expiry is unreadable: delete it once you no longer need it"));
+        return all.stream()
+                .filter(backup -> backup.hasExpired(now) && backup.hasExpired(asOf.get()))
+                .map(StoredBackup::path)
+                .toList();
     }
 
     /** The backups from before a restore or the first split would otherwise keep erased data unnoticed. */

@@ -46,9 +46,8 @@ public final class RestoreCommand extends BaseCommand {
     @Parameters(
             index = "0",
             paramLabel = "SOURCE",
-            description =
-                    "A backup, a data directory, or one of its quarantined stores. A backup is a directory or"
-                            + " s3://BUCKET/PATH, which is downloaded into --data first. A location above the backups lists them.")
+            description = "A backup, a data directory, or one of its quarantined stores. A backup is a directory or"
+                    + " s3://BUCKET/PATH, which is downloaded into --data first.")
     String source;
 
     @Parameters(

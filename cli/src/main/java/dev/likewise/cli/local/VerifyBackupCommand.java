@@ -9,8 +9,8 @@ import dev.likewise.cli.consumer.archive.ArchiveStorage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.common.CheckedText;
 import dev.likewise.node.runtime.disk.BackupFiles;
-import dev.likewise.node.security.CheckedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,8 +36,7 @@ import picocli.CommandLine.Parameters;
 public final class VerifyBackupCommand extends BaseCommand {
     @Parameters(
             paramLabel = "BACKUP",
-            description = "The directory of a backup or of a quarantined store, or s3://BUCKET/PATH. A location above"
-                    + " the backups lists them.")
+            description = "The directory of a backup or of a quarantined store, or s3://BUCKET/PATH.")
     String source;
 
     @Mixin

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.common.CheckedText;
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
@@ -18,7 +21,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +75,24 @@ class BackupCommandTest {
         return made;
     }
 
+    /** Like {@link #earlier}, for a complete backup that was made with this {@code --keep}. */
+    private Path kept(Path backup, int ageDays, int keepDays, String node) throws IOException {
+        Path made = earlier(backup, Duration.ofDays(ageDays), node, "db/7.sst");
+        Files.copy(backup.resolve("backup"), made.resolve("backup"));
+        Instant expires = Instant.now().plus(Duration.ofDays(keepDays - ageDays));
+        Files.write(
+                made.resolve("expiry"),
+                BackupLocation.expiry(to.relativize(made).toString(), Optional.of(expires)));
+        return made;
+    }
+
+    /** Waits until a backup with {@code --keep 0ms} has expired for this node, which has all writes until now. */
+    static void awaitExpiry(Node node) {
+        // A bucket tells the time in whole seconds.
+        Instant later = Instant.now().plusSeconds(1);
+        await().until(() -> node.view().freshness().asOf().isAfter(later));
+    }
+
     private static void assertIntact(Path backup) {
         assertThat(CommandRun.of("backup", "verify", backup.toString()).out()).contains("is intact");
     }
@@ -97,41 +120,117 @@ class BackupCommandTest {
 
     @Test
     void retentionDeletesOnlyExpiredBackupsOfThisClusterAndRegion() throws Exception {
-        Path first = backUp(us, "");
-        Path named = backUp(us, "before-upgrade");
+        Path first = backUp(us, "--keep 0ms");
+        Path named = backUp(us, "--name before-upgrade");
+        Path unlimited = backUp(us, "");
         Node eu = cluster.start(cluster.config("eu"));
         TestCluster.awaitTotals(200, eu);
         await().until(() -> eu.view().notReady().isEmpty());
-        Path ofEurope = backUp(eu, "");
+        Path ofEurope = backUp(eu, "--keep 0ms");
         // Retention spares every backup from after the time up to which us has the writes of eu.
         Instant joined = Instant.now();
         await().until(() -> us.view().freshness().stalenessMillis().containsKey("eu")
                 && us.view().freshness().asOf().isAfter(joined));
-        Path expired = earlier(first, Duration.ofDays(8), "us-2", "backup", "db/7.sst");
-        Path annotated = earlier(first, Duration.ofDays(9), "us-1", "backup", "db/7.sst", "notes.txt");
-        Path recent = earlier(first, Duration.ofDays(6), "us-1", "backup", "db/7.sst");
+        Path expired = kept(first, 8, 7, "us-2");
+        Path annotated = kept(first, 9, 7, "us-1");
+        Files.writeString(annotated.resolve("notes.txt"), "");
+        Path recent = kept(first, 6, 7, "us-1");
         Path foreign = Files.writeString(
                 Files.createDirectories(first.resolveSibling("photos")).resolve("backup"), "");
 
-        assertThat(run(us, "--keep 7d --dry-run").out()).endsWith(", and delete 2 older backups.\n");
+        assertThat(run(us, "--keep 7d --dry-run").out()).endsWith(", and delete 3 expired backups.\n");
+        backUp(us, "");
         assertThat(expired).exists();
-        backUp(us, "--keep 7d");
+        Path newest = backUp(us, "--keep 7d");
         assertThat(expired).doesNotExist();
         assertThat(annotated.toFile().list()).containsExactly("notes.txt");
         assertThat(recent.resolve("backup")).exists();
-
-        Path newest = backUp(us, "--keep 0ms");
         assertThat(first).doesNotExist();
         assertThat(foreign).exists();
-        List.of(newest, named, ofEurope).forEach(BackupCommandTest::assertIntact);
+        List.of(newest, named, unlimited, ofEurope).forEach(BackupCommandTest::assertIntact);
+    }
+
+    @Test
+    void shortScheduleKeepsTheBackupsOfALongOne() throws IOException {
+        Path weekly = backUp(us, "--keep 90d");
+        Path lastMonth = kept(weekly, 30, 90, "us-1");
+        Path daily = backUp(us, "--keep 0ms");
+        awaitExpiry(us);
+
+        CommandRun mistyped = run(us, "--keep 2s --yes");
+
+        assertThat(mistyped.err()).contains("--keep 2s keeps little more than the newest copy");
+        assertThat(daily).doesNotExist();
+        assertThat(lastMonth.resolve("backup")).exists();
+        assertIntact(weekly);
+    }
+
+    @Test
+    void retentionSparesWhatItCannotReadAndFinishesAnInterruptedDeletion() throws IOException {
+        Path first = backUp(us, "");
+        Path damaged = kept(first, 10, 7, "us-1");
+        Files.writeString(
+                damaged.resolve("expiry"),
+                Files.readString(damaged.resolve("expiry")).replace("expires 2", "expires 1"));
+        Path newer = kept(first, 11, 7, "us-1");
+        Files.write(newer.resolve("backup"), CheckedText.encode(List.of("likewise backup 2")));
+        Path held = kept(first, 12, 7, "us-1");
+        Files.delete(held.resolve("expiry"));
+        Path withoutManifest = kept(first, 13, 90, "us-1");
+        Files.delete(withoutManifest.resolve("backup"));
+        Path halfDeleted = kept(first, 14, 7, "us-1");
+        Files.delete(halfDeleted.resolve("backup"));
+
+        CommandRun run = run(us, "--keep 1h --yes");
+
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        assertThat(run.err()).contains(damaged + " is kept", newer + " is kept");
+        assertThat(List.of(damaged, newer, held, withoutManifest))
+                .allMatch(path -> Files.exists(path.resolve("db/7.sst")));
+        assertThat(halfDeleted).doesNotExist();
+    }
+
+    @Test
+    void listShowsTimeSizeNodeAndExpiry() throws IOException {
+        JsonObject made = run(us, "--yes --json --keep 90d").json();
+        Path weekly = Path.of(made.text("path"));
+        Path named = backUp(us, "--name monday");
+        Path killed = earlier(weekly, Duration.ofHours(1), "us-2", "SHA256SUMS");
+        Files.writeString(Files.createDirectories(to.resolve("downloads")).resolve("SHA256SUMS"), "");
+        Instant at = Instant.parse(made.text("at"));
+        Instant expires = Instant.parse(made.text("expires"));
+        assertThat(Duration.between(at, expires))
+                .isBetween(Duration.ofDays(90), Duration.ofDays(90).plusMinutes(1));
+        cluster.stop("us");
+
+        List<String> lines = CommandRun.of("backup", "list", to.toString()).lines();
+
+        assertThat(lines).hasSize(4);
+        assertThat(lines.get(0).split("  +")).containsExactly("TIME", "SIZE", "NODE", "EXPIRES", "BACKUP");
+        assertThat(lines.get(1).split("  +"))
+                .containsExactly("incomplete", "7 bytes", "-", "unknown", killed.toString());
+        assertThat(lines.get(2).split("  +"))
+                .containsExactly(
+                        at.truncatedTo(ChronoUnit.SECONDS).toString(),
+                        Text.bytes(made.number("bytes")),
+                        "us/us-1",
+                        expires.truncatedTo(ChronoUnit.SECONDS).toString(),
+                        weekly.toString());
+        assertThat(lines.get(3).split("  +")).endsWith("us/us-1", "never", named.toString());
+        assertThat(CommandRun.of("backup", "list", "--to", weekly.toString(), "--json")
+                        .out())
+                .contains(made.text("expires"), "\"state\":\"complete\"", "\"path\":\"" + weekly + "\"");
+        assertThat(CommandRun.of("backup", "list", to + "x").err()).contains("expected: an existing directory");
     }
 
     @Test
     void retentionSparesRenamedAndLinkedBackups() throws IOException {
-        Path first = backUp(us, "");
-        Path renamed = Files.move(first, first.resolveSibling("20200101T000000.000Z-us-1-legal-hold"));
-        Path elsewhere = Files.move(backUp(us, ""), dir.resolve("elsewhere"));
-        Files.createSymbolicLink(first.resolveSibling("20200102T000000.000Z-us-1"), elsewhere);
+        Path first = backUp(us, "--keep 0ms");
+        Path renamed = Files.move(first, first.resolveSibling(first.getFileName() + "-legal-hold"));
+        Path second = backUp(us, "--keep 0ms");
+        Path elsewhere = Files.move(second, dir.resolve("elsewhere"));
+        Files.createSymbolicLink(second, elsewhere);
+        awaitExpiry(us);
 
         backUp(us, "--keep 7d");
 
@@ -158,7 +257,7 @@ class BackupCommandTest {
         await().until(() ->
                 eu.view().notReady().isEmpty() && us.view().members().active().size() == 2);
         cluster.stop("eu");
-        Path duringOutage = backUp(us, "");
+        Path duringOutage = backUp(us, "--keep 0ms");
 
         backUp(us, "--keep 0ms");
 
@@ -180,7 +279,8 @@ class BackupCommandTest {
 
     @Test
     void clusterThatRestartsEmptyKeepsTheBackupsOfItsPredecessor() throws IOException {
-        Path good = backUp(us, "");
+        Path good = backUp(us, "--keep 0ms");
+        awaitExpiry(us);
         cluster.stop("us");
         Trees.remove(dir.resolve("us"));
 
@@ -194,7 +294,8 @@ class BackupCommandTest {
 
     @Test
     void damagedStoreDoesNotReplaceGoodBackups() throws IOException {
-        Path good = backUp(us, "");
+        Path good = backUp(us, "--keep 0ms");
+        awaitExpiry(us);
         try (Stream<Path> files = Files.list(dir.resolve("us/db"))) {
             for (Path table :
                     files.filter(file -> file.toString().endsWith(".sst")).toList()) {
@@ -277,12 +378,12 @@ class BackupCommandTest {
                             .err())
                     .contains("the nodes are in different clusters or cells");
         }
-        assertThat(run(us, "--yes ../up").err()).contains("NAME: '../up' (expected: letters");
+        assertThat(run(us, "--yes --name ../up").err()).contains("--name: '../up' (expected: letters");
         assertThat(run(us, "--yes --admin-token-file " + token).err())
                 .contains("holds a token of 5 characters (expected: 16 to 1024)");
         assertThat(run(us, "").err())
                 .isEqualTo("likewise: nothing was backed up: confirm by typing 'yes' on a terminal, or use --yes\n");
-        assertThat(CommandRun.of("backup", "monday").err()).contains("--to is missing");
+        assertThat(CommandRun.of("backup", "--name", "monday").err()).contains("--to is missing");
         assertThat(to).doesNotExist();
     }
 
@@ -291,7 +392,7 @@ class BackupCommandTest {
         Path other =
                 Files.writeString(Files.createDirectories(to.resolve("data/db")).resolve("CURRENT"), "a store");
 
-        assertThat(run(us, "--yes data").err()).contains("is not empty: choose another name");
+        assertThat(run(us, "--yes --name data").err()).contains("is not empty: choose another name");
         assertThat(other).hasContent("a store");
     }
 }

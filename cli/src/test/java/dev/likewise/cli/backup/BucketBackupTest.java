@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ChecksumMode;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Runs the command of the systemd timer against MinIO. */
@@ -65,7 +66,7 @@ class BucketBackupTest {
         return CommandRun.withNodes((command + " " + String.join(" ", server.options())).split(" "));
     }
 
-    /** The packaged command with its example for a bucket, except that every older backup has expired. */
+    /** The packaged command with its example for a bucket, except that each backup expires at once. */
     private String scheduled() throws IOException {
         return packaged("likewise-backup.service", "ExecStart=/usr/bin/likewise ")
                         .replace("$BACKUP_OPTIONS", packaged("backup.env", "#BACKUP_OPTIONS="))
@@ -122,9 +123,12 @@ class BucketBackupTest {
         assertThat(objects()).as("a file has several parts").anyMatch(object -> object.size() > 4 << 20);
         cluster.stop("us");
 
-        assertThat(run("backup verify s3://cold").err())
-                .contains("specify one of")
-                .contains(backup);
+        assertThat(run("backup verify s3://cold").err()).contains("'likewise backup list s3://cold'");
+        assertThat(run("backup list s3://cold").lines())
+                .hasSize(2)
+                .last()
+                .asString()
+                .endsWith(backup);
         assertThat(run("backup verify " + backup).out()).isEqualTo(backup + " is intact\n");
         assertThat(run("restore " + backup + " --yes --data " + dir.resolve("us"))
                         .err())
@@ -146,6 +150,7 @@ class BucketBackupTest {
     @Test
     void failedUploadDeletesNoOlderBackupAndDoesNotLookComplete() throws Exception {
         String good = backUp();
+        BackupCommandTest.awaitExpiry(us);
         List<String> before = urls();
         long half = objects().stream().mapToLong(S3Object::size).sum() / 2;
 
@@ -168,13 +173,57 @@ class BucketBackupTest {
         assertThat(run("restore " + partial + " --yes --data " + dir.resolve("new"))
                         .err())
                 .contains("is not a complete backup");
-        assertThat(run("backup verify s3://cold/backups").err())
-                .contains(" " + good)
-                .doesNotContain(partial, "\uFFFD");
+        assertThat(run("backup list s3://cold/backups").lines())
+                .satisfiesExactly(
+                        headings -> assertThat(headings).startsWith("TIME"),
+                        line -> assertThat(line).startsWith("incomplete").endsWith(partial),
+                        line -> assertThat(line).contains("us/us-1").endsWith(good));
         await().until(() -> us.view().health().headline().equals("the last backup of us/us-1 failed"));
 
         String next = backUp();
         assertThat(urls()).isNotEmpty().allMatch(url -> url.startsWith(next + "/"));
+    }
+
+    @Test
+    void bucketWithObjectLockGetsChecksumsAndKeepsVersions() throws IOException {
+        server.withObjectLock();
+        String expired = backUp();
+        List<String> keys = objects().stream().map(S3Object::key).toList();
+        // Amazon S3 rejects an upload without a checksum, but MinIO accepts it.
+        assertThat(keys).isNotEmpty().allSatisfy(key -> {
+            var head =
+                    bucket.headObject(request -> request.bucket("cold").key(key).checksumMode(ChecksumMode.ENABLED));
+            assertThat(head.checksumSHA256()).isNotNull();
+            assertThat(head.objectLockRetainUntilDate()).isNotNull();
+        });
+        BackupCommandTest.awaitExpiry(us);
+
+        CommandRun next = run(scheduled().replace(" --json", ""));
+
+        assertThat(next.exitCode()).as(next.toString()).isZero();
+        assertThat(next.out() + next.err()).contains("as noncurrent versions: give it a lifecycle rule");
+        assertThat(run("backup list s3://cold").out()).contains("us/us-1").doesNotContain(expired);
+        assertThat(bucket.listObjectVersions(list -> list.bucket("cold")).deleteMarkers())
+                .extracting(marker -> marker.key())
+                .containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    /** A failure would make systemd repeat the backup every half hour, into a bucket that deletes nothing. */
+    @Test
+    void refusedDeletionRaisesAnAlertAndDoesNotFailTheCommand() throws IOException {
+        String expired = backUp();
+        BackupCommandTest.awaitExpiry(us);
+
+        server.restrictTo("s3:GetObject", "s3:PutObject", "s3:ListBucket");
+
+        CommandRun run = run(scheduled());
+
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        assertThat(run.err()).contains("the new backup is complete, but ", "cannot be deleted", "s3:DeleteObject");
+        assertThat(run("backup verify " + expired).exitCode()).isZero();
+        assertThat(run("backup verify " + run.json().text("path")).exitCode()).isZero();
+        await().until(() -> us.view().health().issues().stream()
+                .anyMatch(issue -> issue.alert().equals("LikewiseBackupFailed")));
     }
 
     @Test

@@ -53,7 +53,7 @@ class CellRecoveryTest {
         a = nodes.get("eu");
         gateway = cells.gateway("eu");
         TestCluster.likes(a, 0, LIKES);
-        succeeds("backup", "before", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
+        succeeds("backup", "--name", "before", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         b = nodes.start(nodes.config("eu", "eu-b").with("cell", "b"));
         await().until(() -> b.view().notReady().isEmpty());
     }
@@ -192,7 +192,7 @@ class CellRecoveryTest {
                         .toCompletableFuture()
                         .get()
                         .isRunning());
-        succeeds("backup", "during", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
+        succeeds("backup", "--name", "during", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         a.retirements().retire(absent.view().self());
         split();
         NodeConfig config = lose("eu", a, "eu-1");
@@ -264,7 +264,7 @@ class CellRecoveryTest {
     @Test
     void restoreTestCannotReplaceOrEraseTheLiveCell() {
         split();
-        succeeds("backup", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
+        succeeds("backup", "--name", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         NodeConfig config = replacements.config("eu", "eu-1").with("cell", "a");
         restore("after", config);
         Node spare = replacements.start(config);
@@ -283,7 +283,8 @@ class CellRecoveryTest {
     /** Backs up a node, and returns the settings of a restored copy of it at another address. */
     private NodeConfig copyOf(Node node) {
         String name = node.view().self().node();
-        succeeds("backup", "of-" + name, "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(node));
+        succeeds(
+                "backup", "--name", "of-" + name, "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(node));
         NodeConfig config =
                 replacements.config("eu", name).with("cell", node.cell().name());
         restore("of-" + name, config);
@@ -447,7 +448,7 @@ class CellRecoveryTest {
     @Test
     void survivorWithTheNameOfItsReplacementIsToldHowToJoin() throws Exception {
         split();
-        succeeds("backup", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(b));
+        succeeds("backup", "--name", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(b));
         TestCluster.tap(b, "late", usersOf("b").get(0), true).join();
         NodeConfig ofB = stopB();
         NodeConfig config = replacements.config("eu", "eu-b").with("cell", "b");
@@ -585,7 +586,7 @@ class CellRecoveryTest {
     @Test
     void backupOfAnotherCellIsRejected() {
         split();
-        succeeds("backup", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
+        succeeds("backup", "--name", "after", "--to", dir.resolve("a").toString(), "--yes", "--admin", admin(a));
         NodeConfig config = lose("eu-b", b, "eu-1");
         restore("after", config);
 
@@ -710,7 +711,8 @@ class CellRecoveryTest {
         TestCluster.tap(b, "p0", user, true).join();
         succeeds("export", dump, "--admin", admin(b));
         TestCluster.tap(b, "p1", user, true).join();
-        succeeds("backup", "later", "--to", dir.resolve("unsplit/b").toString(), "--yes", "--admin", admin(b));
+        succeeds(
+                "backup", "--name", "later", "--to", dir.resolve("unsplit/b").toString(), "--yes", "--admin", admin(b));
         Node recovered = replacements.bootstrap(lose("eu", b, "new"));
         await().until(() -> recovered.cell().mismatch().isPresent());
         succeeds("import", dump, "--admin", admin(recovered));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.common.CheckedText;
 import dev.likewise.node.runtime.disk.DataFiles;
 import dev.likewise.node.runtime.store.StoreFormats;
-import dev.likewise.node.security.CheckedText;
 import dev.likewise.testkit.Releases;
 import java.io.IOException;
 import java.nio.file.Files;

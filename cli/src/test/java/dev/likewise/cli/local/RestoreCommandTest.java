@@ -51,6 +51,7 @@ class RestoreCommandTest {
             CommandRun made = CommandRun.of(
                     "backup",
                     "--yes",
+                    "--name",
                     "monday",
                     "--to",
                     dir + "/backups",
@@ -60,6 +61,7 @@ class RestoreCommandTest {
             CommandRun rejected = CommandRun.of(
                     "backup",
                     "--yes",
+                    "--name",
                     "monday",
                     "--to",
                     dir + "/backups",
@@ -107,6 +109,7 @@ class RestoreCommandTest {
             CommandRun.of(
                     "backup",
                     "--yes",
+                    "--name",
                     "monday",
                     "--to",
                     dir + "/backups",
@@ -119,7 +122,7 @@ class RestoreCommandTest {
         assertThat(CommandRun.of(restoreFrom).out()).startsWith("would restore " + replica);
         assertThat(CommandRun.of("restore", "monday", "--data", dir + "/again").err())
                 .isEqualTo(
-                        "likewise: 'monday' is not a backup (there is no such directory): specify a directory created by 'likewise backup', or a node's data directory\n");
+                        "likewise: 'monday' is not a backup (there is no such directory): specify a node's data directory, or a backup from 'likewise backup list LOCATION'\n");
 
         Files.delete(backups.resolve("monday/db/CURRENT"));
         assertThat(CommandRun.of(restoreFrom).err()).contains("is damaged");
@@ -134,6 +137,7 @@ class RestoreCommandTest {
             CommandRun.of(
                     "backup",
                     "--yes",
+                    "--name",
                     "monday",
                     "--to",
                     dir + "/backups",
@@ -159,14 +163,11 @@ class RestoreCommandTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err())
-                .isEqualTo(
-                        "likewise: '" + above
-                                + "' is not a backup (it has no file 'backup'): specify a directory created by 'likewise backup', or a node's data directory\n");
-        Path scheduled = Files.createDirectories(above.resolve("series/monday"));
-        Files.createFile(scheduled.resolve("backup"));
-        Files.createDirectories(above.resolve("series/incomplete/db"));
+                .isEqualTo("likewise: '" + above
+                        + "' is not a backup (it has no file 'backup'): specify a node's data directory, or a backup from 'likewise backup list "
+                        + above + "'\n");
         assertThat(CommandRun.of("backup", "verify", above.toString()).err())
-                .endsWith("specify one of " + scheduled + "\n");
+                .endsWith("'likewise backup list " + above + "'\n");
         assertThat(Files.exists(dir.resolve("again"))).isFalse();
         assertThat(CommandRun.of("restore", "--yes", dir.toString()).err())
                 .isEqualTo("likewise: --data is missing: see 'likewise restore --help'\n");
@@ -179,6 +180,7 @@ class RestoreCommandTest {
             CommandRun.of(
                     "backup",
                     "--yes",
+                    "--name",
                     "monday",
                     "--to",
                     dir + "/backups",

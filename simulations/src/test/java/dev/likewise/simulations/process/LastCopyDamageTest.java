@@ -92,7 +92,7 @@ class LastCopyDamageTest {
             write("PUT", "/v1/me/blocked/troll" + i + "?user=ann", "");
             hide("h" + i);
         }
-        shell("likewise backup monday --to " + home + " --yes --admin " + us.adminUrl());
+        shell("likewise backup --name monday --to " + home + " --yes --admin " + us.adminUrl());
         hide("h" + PRIVATE);
         unlikeAndPurge(us);
         us.stop();
@@ -171,7 +171,7 @@ class LastCopyDamageTest {
         both.forEach(node -> node.start(both));
         both.forEach(NodeProcess::awaitReady);
         like(eu);
-        shell("likewise backup monday --to " + home + " --yes --admin " + eu.adminUrl());
+        shell("likewise backup --name monday --to " + home + " --yes --admin " + eu.adminUrl());
         unlikeAndPurge(eu, us);
         us.stop();
         eu.stop();
@@ -205,7 +205,7 @@ class LastCopyDamageTest {
         us.start(List.of());
         us.awaitReady();
         like(us);
-        shell("likewise backup monday --to " + home + " --yes --admin " + us.adminUrl());
+        shell("likewise backup --name monday --to " + home + " --yes --admin " + us.adminUrl());
         unlikeAndPurge(us);
         String replica =
                 get(us.adminUrl() + "/v1/admin/status").required("replica").asText();

@@ -62,7 +62,15 @@ class OldDiskTest {
         send("POST", us, "/v1/posts/stays/likes", "ann");
         send("PUT", us, BLOCK, "ann");
         awaitCount("p", USERS, eu);
-        likewise("backup", "monday", "--to", home.resolve("backups").toString(), "--yes", "--admin", us.adminUrl());
+        likewise(
+                "backup",
+                "--name",
+                "monday",
+                "--to",
+                home.resolve("backups").toString(),
+                "--yes",
+                "--admin",
+                us.adminUrl());
         ap.start(all);
         ap.awaitReady();
         tapAll("DELETE", us);

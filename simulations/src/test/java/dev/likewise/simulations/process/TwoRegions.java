@@ -105,7 +105,7 @@ abstract class TwoRegions {
     }
 
     void backUp(NodeProcess node, String name) throws IOException {
-        shell("likewise backup " + name + " --to " + home + " --yes --admin " + node.adminUrl());
+        shell("likewise backup --name " + name + " --to " + home + " --yes --admin " + node.adminUrl());
     }
 
     void retire(NodeProcess at, NodeProcess node) throws IOException {

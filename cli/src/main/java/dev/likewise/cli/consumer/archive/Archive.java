@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -65,6 +66,7 @@ record Archive(ArchiveStorage target) {
      * One commit of the archive.
      *
      * @param number starts at 1, without gaps
+     * @param expires until then, no archiver deletes what a rebuild to this commit needs
      * @param cursor where the change feed resumes, and in which cluster; empty until the first export is complete
      * @param exportFirst the first commit of the latest complete export; 0 if there is none
      * @param exportLast the last commit of that export
@@ -73,13 +75,14 @@ record Archive(ArchiveStorage target) {
     record Commit(
             long number,
             Instant at,
+            Instant expires,
             String cursor,
             long exportFirst,
             long exportLast,
             Instant exportedAt,
             List<Part> files) {
         /** The state of an archive without commits. */
-        static final Commit NONE = new Commit(0, Instant.EPOCH, "", 0, 0, Instant.EPOCH, List.of());
+        static final Commit NONE = new Commit(0, Instant.EPOCH, Instant.EPOCH, "", 0, 0, Instant.EPOCH, List.of());
     }
 
     /** One file with registers of one shard. */
@@ -236,9 +239,31 @@ record Archive(ArchiveStorage target) {
                 .toList();
     }
 
-    /** Deletes those of the archive's own files that are not needed to rebuild to this time or later. */
-    void dropBefore(Instant time) throws IOException {
-        long first = newestUntil(time).exportFirst();
+    /**
+     * Deletes those of the archive's own files that are needed neither to rebuild to a time within {@code keep}, nor by
+     * a commit that has not expired.
+     */
+    void dropExpired(Instant now, Duration keep) throws IOException {
+        long first = newestUntil(now.minus(keep)).exportFirst();
+        List<Commit> expired = new ArrayList<>();
+        for (long number : numbers()) {
+            if (number >= first) {
+                break;
+            }
+            try {
+                Commit commit = commit(number);
+                if (commit.expires().isAfter(now)) {
+                    // A rebuild to a time just before this commit starts from the export of the previous one.
+                    first = expired.isEmpty()
+                            ? 0
+                            : expired.get(expired.size() - 1).exportFirst();
+                } else {
+                    expired.add(commit);
+                }
+            } catch (DamagedArchiveException e) {
+                LOG.warn("Retention skipped a commit: {}", e.getMessage());
+            }
+        }
         List<String> parts = new ArrayList<>();
         List<String> records = new ArrayList<>();
         for (String name : target.list(MANIFESTS)) {
@@ -250,13 +275,11 @@ record Archive(ArchiveStorage target) {
                 });
             }
         }
-        for (long number : numbers().stream().filter(one -> one < first).toList()) {
-            try {
+        for (Commit commit : expired) {
+            if (commit.number() < first) {
                 // This also covers the files of a manifest that is damaged.
-                commit(number).files().forEach(part -> parts.add(part.name()));
-                records.add(nameOf(number));
-            } catch (DamagedArchiveException e) {
-                LOG.warn("Retention skipped a commit: {}", e.getMessage());
+                commit.files().forEach(part -> parts.add(part.name()));
+                records.add(nameOf(commit.number()));
             }
         }
         if (!records.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.likewise.cli.consumer.archive;
 
+import dev.likewise.cli.base.DurationConverter.LongPeriod;
 import dev.likewise.cli.consumer.ConsumerCommand;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.shell.Failure;
@@ -7,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,6 +48,7 @@ public final class ArchiveCommand extends ConsumerCommand {
             names = "--export-every",
             paramLabel = "TIME",
             defaultValue = "1d",
+            converter = LongPeriod.class,
             description = "The time between two exports (default: 1d).")
     Duration exportEvery;
 
@@ -53,7 +56,10 @@ public final class ArchiveCommand extends ConsumerCommand {
             names = "--keep",
             paramLabel = "TIME",
             defaultValue = "7d",
-            description = "The retention period, which limits how far back a rebuild can go (default: 7d).")
+            converter = LongPeriod.class,
+            description =
+                    "How far back a rebuild can go. A lower value does not shorten the life of files that are already"
+                            + " written (default: 7d).")
     Duration keep;
 
     @Mixin
@@ -65,6 +71,7 @@ public final class ArchiveCommand extends ConsumerCommand {
             throw Failure.usage("--flush-every: out of range (expected: more than 0, and at most --export-every)");
         }
         rejectUnless(to.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
+        ArchiveOptions.doubtAboutKeep(keep).ifPresent(LoggerFactory.getLogger(ArchiveCommand.class)::warn);
         Archiver.Schedule schedule = new Archiver.Schedule(flushEvery, exportEvery, keep);
         try (ArchiveStorage target = options.open("archive", to, trust(), shell.environment())) {
             new Archiver(new Archive(target), schedule, follower, Clock.systemUTC(), shell.time(), meters).run();

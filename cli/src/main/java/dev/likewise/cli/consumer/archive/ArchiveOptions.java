@@ -4,10 +4,12 @@ import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.common.HttpUrl;
+import dev.likewise.common.Units;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -38,6 +40,14 @@ public final class ArchiveOptions {
     /** The names of these options, which only apply to a bucket. */
     public static String[] names() {
         return new String[] {"--s3-endpoint", "--s3-region", "--s3-path-style"};
+    }
+
+    /** Returns a warning for a {@code --keep} that is probably a typing mistake, such as 7s for 7d. */
+    public static Optional<String> doubtAboutKeep(Duration keep) {
+        return keep.toHours() > 0
+                ? Optional.empty()
+                : Optional.of("--keep " + Units.PERIOD.format(keep.toMillis())
+                        + " keeps little more than the newest copy: for days, write for example 7d");
     }
 
     /** Whether a name is that of a bucket or a directory, and not of a file. */
@@ -73,7 +83,8 @@ public final class ArchiveOptions {
                             Optional.ofNullable(region),
                             pathStyle,
                             trust.withPublicAuthorities(),
-                            HttpProxy.forServer(server, environment)));
+                            HttpProxy.forServer(server, environment)),
+                    environment);
         } catch (IOException e) {
             throw unusable(what, location, e);
         }

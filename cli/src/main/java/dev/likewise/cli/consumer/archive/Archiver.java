@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -281,7 +282,7 @@ final class Archiver implements FeedConsumer {
             withRetries(() -> archive.writeManifest(new Archive.Manifest(number, parts)));
         }
         packed.forEach((part, bytes) -> withRetries(() -> archive.target().create(part.name(), bytes)));
-        Commit commit = new Commit(number, now, cursor, first, last, exportedAt, parts);
+        Commit commit = new Commit(number, now, now.plus(schedule.keep()), cursor, first, last, exportedAt, parts);
         if (!withRetries(() -> archive.append(commit))) {
             throw new CommitConflictException();
         }
@@ -294,7 +295,13 @@ final class Archiver implements FeedConsumer {
     private void dropOldFiles() {
         dropped = clock.instant();
         try {
-            archive.dropBefore(dropped.minus(schedule.keep()));
+            boolean keptVersions = archive.target().hasKeptVersions();
+            // One wrong clock must not make files look old.
+            archive.dropExpired(
+                    Collections.min(List.of(dropped, archive.target().now())), schedule.keep());
+            if (!keptVersions && archive.target().hasKeptVersions()) {
+                LOG.info("{}", ArchiveStorage.VERSIONS_KEPT);
+            }
             dropFailed = false;
         } catch (IOException e) {
             failures.increment();

@@ -8,10 +8,15 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -25,12 +30,14 @@ import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.DateUtils;
 
 /** Storage in an S3 or S3-compatible bucket. The server must support {@code If-None-Match}. */
 final class Bucket implements ArchiveStorage {
@@ -44,6 +51,8 @@ final class Bucket implements ArchiveStorage {
     private final String bucket;
     private final String prefix;
     private final Server server;
+    private final AwsRole role;
+    private volatile boolean keptVersions;
 
     /**
      * How to reach the bucket.
@@ -58,41 +67,55 @@ final class Bucket implements ArchiveStorage {
             Trust trust,
             Optional<HttpProxy> proxy) {}
 
-    /** @param prefix empty, or with a slash at its end */
-    Bucket(String bucket, String prefix, Server server) throws IOException {
+    /**
+     * @param prefix empty, or with a slash at its end
+     * @param environment selects the proxy for the token service
+     */
+    Bucket(String bucket, String prefix, Server server, Map<String, String> environment) throws IOException {
         this.bucket = bucket;
         this.prefix = prefix;
         this.server = server;
-        // The SDK's own option only adds a header to each request, and a tunnel is opened before that is sent.
-        server.proxy().ifPresent(HttpProxy::enableAuthentication);
-        ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
-        server.proxy().ifPresent(chosen -> proxy.endpoint(URI.create("http://" + chosen)));
+        role = new AwsRole(server, environment);
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .tlsTrustManagersProvider(server.trust()::managers)
-                        .proxyConfiguration(proxy.build()))
+                .httpClientBuilder(http(server.trust(), server.proxy()))
                 .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
                 .forcePathStyle(server.pathStyle())
-                // Many servers lack the newer checksums of S3. Archives and backups have their own.
+                // Many servers lack the SDK's checksums, which follow the content. Each upload has one in a header
+                // instead, because a bucket with Object Lock accepts none without.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create());
         server.endpoint().ifPresent(builder::endpointOverride);
         server.region().map(Region::of).ifPresent(builder::region);
+        role.credentials().ifPresent(builder::credentialsProvider);
         client = call(builder::build);
     }
 
+    static UrlConnectionHttpClient.Builder http(Trust trust, Optional<HttpProxy> chosen) {
+        // The SDK's own option only adds a header to each request, and a tunnel is opened before that is sent.
+        chosen.ifPresent(HttpProxy::enableAuthentication);
+        ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
+        chosen.ifPresent(address -> proxy.endpoint(URI.create("http://" + address)));
+        return UrlConnectionHttpClient.builder()
+                .tlsTrustManagersProvider(trust::managers)
+                .proxyConfiguration(proxy.build());
+    }
+
     @Override
-    public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
+    public boolean create(String name, Supplier<InputStream> content, long bytes, String sha256) throws IOException {
         // A large file gets another second for each MiB.
         Duration timeout = ATTEMPT_TIMEOUT.plusSeconds(bytes >> 20);
+        String checksum = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(sha256));
         return call(() -> {
             try {
                 client.putObject(
                         put -> put.bucket(bucket)
                                 .key(prefix + name)
                                 .ifNoneMatch("*")
-                                .overrideConfiguration(call -> call.apiCallAttemptTimeout(timeout)),
+                                // With the request's own fields, the SDK announces a trailer that it does not send.
+                                .overrideConfiguration(call -> call.apiCallAttemptTimeout(timeout)
+                                        .putHeader("x-amz-sdk-checksum-algorithm", "SHA256")
+                                        .putHeader("x-amz-checksum-sha256", checksum)),
                         RequestBody.fromContentProvider(content::get, bytes, "application/octet-stream"));
                 return true;
             } catch (S3Exception e) {
@@ -129,14 +152,23 @@ final class Bucket implements ArchiveStorage {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
+    public Map<String, Long> sizes(String folder) throws IOException {
         return call(() -> client
                 .listObjectsV2Paginator(
                         list -> list.bucket(bucket).prefix(folder.isEmpty() ? prefix : prefix + folder + "/"))
                 .contents()
                 .stream()
-                .map(object -> object.key().substring(prefix.length()))
-                .toList());
+                .collect(Collectors.toMap(object -> object.key().substring(prefix.length()), S3Object::size)));
+    }
+
+    @Override
+    public Instant now() throws IOException {
+        return call(() -> client.listObjectsV2(
+                        list -> list.bucket(bucket).prefix(prefix).maxKeys(1)))
+                .sdkHttpResponse()
+                .firstMatchingHeader("Date")
+                .map(DateUtils::parseRfc822Date)
+                .orElseGet(Instant::now);
     }
 
     @Override
@@ -158,13 +190,22 @@ final class Bucket implements ArchiveStorage {
             List<ObjectIdentifier> some = names.subList(from, Math.min(names.size(), from + DELETES_MAX)).stream()
                     .map(name -> ObjectIdentifier.builder().key(prefix + name).build())
                     .toList();
-            List<S3Error> errors = call(() -> client.deleteObjects(request -> request.bucket(bucket)
-                            .delete(delete -> delete.objects(some).quiet(true)))
-                    .errors());
-            if (!errors.isEmpty()) {
-                throw new IOException(errors.get(0).key() + ": " + errors.get(0).message());
+            DeleteObjectsResponse response = call(() ->
+                    client.deleteObjects(request -> request.bucket(bucket).delete(delete -> delete.objects(some))));
+            if (response.deleted().stream().anyMatch(file -> Boolean.TRUE.equals(file.deleteMarker()))) {
+                keptVersions = true;
+            }
+            if (!response.errors().isEmpty()) {
+                S3Error first = response.errors().get(0);
+                throw new IOException(first.key() + ": " + first.message()
+                        + " (expected: the permission s3:DeleteObject, and no lock on the file)");
             }
         }
+    }
+
+    @Override
+    public boolean hasKeptVersions() {
+        return keptVersions;
     }
 
     /** @throws IOException with the cause and the remedy as its message */
@@ -173,6 +214,8 @@ final class Bucket implements ArchiveStorage {
             return request.get();
         } catch (S3Exception e) {
             throw new IOException(explain(e), e);
+        } catch (AwsRole.NotAssumedException e) {
+            throw new IOException(e.getMessage(), e);
         } catch (SdkException | UncheckedIOException e) {
             throw new IOException(explainClientError(e), e);
         }
@@ -193,6 +236,8 @@ final class Bucket implements ArchiveStorage {
             case "NoSuchBucket" -> "create the bucket " + bucket + ", or correct its name";
             case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
                 "check the AWS credentials";
+            case "BadDigest", "XAmzContentChecksumMismatch" ->
+                "the file was damaged on its way, so try again, and check the node's disk and the network";
             case "RequestTimeTooSkewed" -> "correct this machine's clock";
             case "AccessDenied" ->
                 "the credentials need s3:GetObject and s3:ListBucket, and for writing s3:PutObject and"
@@ -224,6 +269,7 @@ final class Bucket implements ArchiveStorage {
     @Override
     public void close() {
         client.close();
+        role.close();
     }
 
     @Override

@@ -13,8 +13,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -28,6 +30,9 @@ record Directory(Path root) implements ArchiveStorage {
     /** The name of a file while it is written: its final name, a random number, and a suffix. */
     private static final Pattern PARTIAL = Pattern.compile("(.+)\\.[0-9]+\\.partial");
 
+    /** At the top of a file system, and readable only by root. */
+    private static final String LOST_AND_FOUND = "lost+found";
+
     private static final int PART_BYTES = 2 << 20;
 
     Directory {
@@ -35,7 +40,7 @@ record Directory(Path root) implements ArchiveStorage {
     }
 
     @Override
-    public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
+    public boolean create(String name, Supplier<InputStream> content, long bytes, String sha256) throws IOException {
         Path file = root.resolve(name);
         make(file.getParent());
         Path partial = Files.createTempFile(file.getParent(), file.getFileName() + ".", ".partial");
@@ -90,13 +95,28 @@ record Directory(Path root) implements ArchiveStorage {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-        List<String> names = new ArrayList<>();
+    public Map<String, Long> sizes(String folder) throws IOException {
+        Map<String, Long> sizes = new HashMap<>();
         for (Path entry : entries(root.resolve(folder))) {
             String name = root.relativize(entry).toString();
-            names.addAll(Files.isDirectory(entry) ? list(name) : List.of(name));
+            if (!Files.isDirectory(entry)) {
+                sizes.put(name, entry.toFile().length());
+            } else if (!name.equals(LOST_AND_FOUND)) {
+                sizes.putAll(sizes(name));
+            }
         }
-        return names;
+        return sizes;
+    }
+
+    @Override
+    public Instant now() throws IOException {
+        make(root);
+        Path probe = Files.createTempFile(root, "clock.", ".partial");
+        try {
+            return Files.getLastModifiedTime(probe).toInstant();
+        } finally {
+            Files.deleteIfExists(probe);
+        }
     }
 
     /** Omits entries that do not indicate foreign content: {@code lost+found}, and files that are being written. */
@@ -105,7 +125,7 @@ record Directory(Path root) implements ArchiveStorage {
         return entries(root).stream()
                 .map(entry -> entry.getFileName().toString())
                 .filter(name ->
-                        !name.equals("lost+found") && !PARTIAL.matcher(name).matches())
+                        !name.equals(LOST_AND_FOUND) && !PARTIAL.matcher(name).matches())
                 .toList();
     }
 

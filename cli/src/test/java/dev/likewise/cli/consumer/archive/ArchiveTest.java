@@ -10,6 +10,7 @@ import dev.likewise.cli.consumer.archive.Archive.Part;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,8 +43,12 @@ class ArchiveTest {
 
     /** Commits a complete export, which makes all earlier commits obsolete. */
     private Part export(long number) throws IOException {
+        return export(number, Instant.EPOCH);
+    }
+
+    private Part export(long number, Instant expires) throws IOException {
         Part part = upload(number, "export " + number);
-        archive.append(new Commit(number, Instant.EPOCH, "c", number, number, Instant.EPOCH, List.of(part)));
+        archive.append(new Commit(number, Instant.EPOCH, expires, "c", number, number, Instant.EPOCH, List.of(part)));
         return part;
     }
 
@@ -81,12 +86,27 @@ class ArchiveTest {
         Part old = export(1);
         Part current = export(2);
 
-        archive.dropBefore(Instant.EPOCH);
+        archive.dropExpired(Instant.EPOCH, Duration.ZERO);
 
         assertThat(archive.target().read(foreign)).isPresent();
         assertThat(archive.target().read(current.name())).isPresent();
         assertThat(archive.target().read(old.name())).isEmpty();
         assertThat(archive.has(1)).isFalse();
+    }
+
+    @Test
+    void retentionKeepsAnUnexpiredCommitAndTheStateBeforeIt() throws IOException {
+        Instant expires = Instant.EPOCH.plusSeconds(60);
+        export(1);
+        List<Part> kept = List.of(export(2), export(3, expires), export(4), export(5));
+
+        archive.dropExpired(expires.minusMillis(1), Duration.ZERO);
+        assertThat(archive.target().list("exports"))
+                .containsExactlyInAnyOrderElementsOf(
+                        kept.stream().map(Part::name).toList());
+
+        archive.dropExpired(expires, Duration.ZERO);
+        assertThat(archive.target().list("exports")).containsExactly(kept.get(3).name());
     }
 
     /** These files contain user IDs too, so erasure depends on their deletion. */
@@ -97,7 +117,7 @@ class ArchiveTest {
         export(1);
         Part current = export(2);
 
-        archive.dropBefore(Instant.EPOCH);
+        archive.dropExpired(Instant.EPOCH, Duration.ZERO);
 
         assertThat(archive.target().list("exports")).containsExactly(current.name());
         assertThat(archive.target().list("manifests")).hasSize(1);

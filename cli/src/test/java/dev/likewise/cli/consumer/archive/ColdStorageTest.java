@@ -94,7 +94,7 @@ class ColdStorageTest {
 
     private void use(String kind) throws IOException {
         if (kind.equals("S3")) {
-            options = closing(new S3Server(dir.resolve("s3"))).options();
+            options = closing(new S3Server(dir.resolve("s3"))).withObjectLock().options();
             place = "s3://cold/some/prefix";
             target = closing(openPlace());
         }
@@ -231,9 +231,9 @@ class ColdStorageTest {
         String foreign = "exports/orders/000000000000.csv";
         target.create(foreign, new byte[] {1});
         Schedule noRetention = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
-        Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
+        Clock expired = Clock.offset(Clock.systemUTC(), USUAL.keep().plusDays(1));
         List<RunningArchiver> both = Stream.generate(
-                        () -> closing(new RunningArchiver(target, noRetention, tomorrow, Fault.NONE, us)))
+                        () -> closing(new RunningArchiver(target, noRetention, expired, Fault.NONE, us)))
                 .limit(2)
                 .toList();
 
@@ -378,7 +378,7 @@ class ColdStorageTest {
         NodeConfig config = Forum.config("old", "us", dir.resolve("us"));
         Forum us = start(config);
         us.call("ann", "POST /v1/posts/p0/likes");
-        us.ok("backup", "monday", "--to", dir.resolve("backups").toString(), "--yes");
+        us.ok("backup", "--name", "monday", "--to", dir.resolve("backups").toString(), "--yes");
         us.call("bob", "POST /v1/posts/p0/likes");
         RunningArchiver running = closing(new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, us));
         awaitArchived(us);
@@ -425,7 +425,7 @@ class ColdStorageTest {
         exportAfter(us, 2);
         List<String> before = target.list("exports");
         Schedule noRetention = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
-        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(3));
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(30));
         stop(us);
 
         try (RunningArchiver archiver = new RunningArchiver(target, noRetention, later, Fault.NONE, us)) {
@@ -435,6 +435,25 @@ class ColdStorageTest {
         assertThat(target.list("exports"))
                 .containsExactlyInAnyOrderElementsOf(before)
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void neitherAShorterKeepNorAWrongClockDeletesUnexpiredFiles(boolean isClockWrong) throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        us.call("ann", "POST /v1/posts/p0/likes");
+        catchUp(us);
+        List<String> before = target.list("exports");
+        long first = newest().exportFirst();
+        Schedule noRetention = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
+        Clock own = Clock.offset(Clock.systemUTC(), Duration.ofDays(isClockWrong ? 400 : 2));
+        Clock ofStorage = isClockWrong ? Clock.systemUTC() : own;
+
+        try (RunningArchiver archiver = new RunningArchiver(target, noRetention, own, ofStorage, Fault.NONE, us)) {
+            withRetries().until(() -> archiver.hasEnded() || newest().exportFirst() > first);
+        }
+
+        assertThat(target.list("exports")).containsAll(before).hasSize(2);
     }
 
     @Test
@@ -498,7 +517,7 @@ class ColdStorageTest {
             }
         };
         Schedule noRetention = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
-        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(2));
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(8));
         RunningArchiver archiver = closing(new RunningArchiver(target, noRetention, later, failing, us));
         withRetries().until(() -> archiver.metric("archive.flush.overdue.seconds") > 0);
         assertThat(archiver.metric("archive.export.overdue.seconds")).isGreaterThanOrEqualTo(86_400);
@@ -518,8 +537,9 @@ class ColdStorageTest {
     void aServerThatReplacesFilesIsRejected() {
         ArchiveStorage careless = new ArchiveStorage() {
             @Override
-            public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
-                target.create(name, content, bytes);
+            public boolean create(String name, Supplier<InputStream> content, long bytes, String sha256)
+                    throws IOException {
+                target.create(name, content, bytes, sha256);
                 return true;
             }
 
@@ -534,8 +554,13 @@ class ColdStorageTest {
             }
 
             @Override
-            public List<String> list(String folder) throws IOException {
-                return target.list(folder);
+            public Map<String, Long> sizes(String folder) throws IOException {
+                return target.sizes(folder);
+            }
+
+            @Override
+            public Instant now() throws IOException {
+                return target.now();
             }
 
             @Override

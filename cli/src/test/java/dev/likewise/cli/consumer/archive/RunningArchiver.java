@@ -14,7 +14,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -51,11 +53,15 @@ final class RunningArchiver implements AutoCloseable {
     private final CompletableFuture<Void> running;
 
     RunningArchiver(ArchiveStorage target, Schedule schedule, Clock clock, Fault fault, Forum node) {
+        this(target, schedule, clock, clock, fault, node);
+    }
+
+    RunningArchiver(ArchiveStorage target, Schedule schedule, Clock clock, Clock ofStorage, Fault fault, Forum node) {
         NodeClient client =
                 Connector.local(Waits.TIMEOUT, line -> {}).node(node.url()).build();
         follower = new Follower(List.of(client), HASTY, meters);
-        Archiver archiver =
-                new Archiver(new Archive(new Faulty(target, fault)), schedule, follower, clock, HASTY, meters);
+        Archiver archiver = new Archiver(
+                new Archive(new Faulty(target, ofStorage, fault)), schedule, follower, clock, HASTY, meters);
         running = CompletableFuture.runAsync(
                 () -> {
                     try (client) {
@@ -90,11 +96,12 @@ final class RunningArchiver implements AutoCloseable {
         running.join();
     }
 
-    private record Faulty(ArchiveStorage real, Fault fault) implements ArchiveStorage {
+    private record Faulty(ArchiveStorage real, Clock clock, Fault fault) implements ArchiveStorage {
         @Override
-        public boolean create(String name, Supplier<InputStream> content, long bytes) throws IOException {
+        public boolean create(String name, Supplier<InputStream> content, long bytes, String sha256)
+                throws IOException {
             fault.at(name, false);
-            boolean created = real.create(name, content, bytes);
+            boolean created = real.create(name, content, bytes, sha256);
             fault.at(name, true);
             return created;
         }
@@ -110,8 +117,13 @@ final class RunningArchiver implements AutoCloseable {
         }
 
         @Override
-        public List<String> list(String folder) throws IOException {
-            return real.list(folder);
+        public Map<String, Long> sizes(String folder) throws IOException {
+            return real.sizes(folder);
+        }
+
+        @Override
+        public Instant now() {
+            return clock.instant();
         }
 
         @Override

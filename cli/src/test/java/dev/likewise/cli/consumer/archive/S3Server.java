@@ -12,18 +12,28 @@ import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
+import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.model.Credentials;
 
 /** MinIO in a process of its own, with the bucket {@code cold}. Meanwhile the AWS SDK of this JVM has its credentials. */
 public final class S3Server implements AutoCloseable {
     private static final String USER = "tester";
     private static final String SECRET = "only-for-tests";
-    static final Map<String, String> CREDENTIALS = Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
+    public static final Map<String, String> CREDENTIALS =
+            Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
 
     private final Process process;
     private final URI endpoint;
 
     /** Skips the test if {@code minio} is not installed. */
     public S3Server(Path dir) throws IOException {
+        this(dir, Map.of());
+    }
+
+    /** @param settings further environment variables */
+    public S3Server(Path dir, Map<String, String> settings) throws IOException {
         Path minio = Prerequisites.program("minio", "minio-server from conda-forge");
         endpoint = URI.create("http://127.0.0.1:" + FreePorts.next());
         Files.createDirectories(dir);
@@ -43,6 +53,7 @@ public final class S3Server implements AutoCloseable {
                         "off",
                         "MINIO_BROWSER",
                         "off"));
+        builder.environment().putAll(settings);
         process = builder.start();
         System.setProperty("aws.accessKeyId", USER);
         System.setProperty("aws.secretAccessKey", SECRET);
@@ -52,6 +63,36 @@ public final class S3Server implements AutoCloseable {
         } catch (RuntimeException e) {
             close();
             throw new AssertionError("minio did not start: " + Files.readString(dir.resolve("log")), e);
+        }
+    }
+
+    /** Replaces the empty bucket with one in which nobody can delete a version for a day. */
+    public S3Server withObjectLock() {
+        try (S3Client client = client()) {
+            client.deleteBucket(bucket -> bucket.bucket("cold"));
+            client.createBucket(bucket -> bucket.bucket("cold").objectLockEnabledForBucket(true));
+            client.putObjectLockConfiguration(put -> put.bucket("cold")
+                    .objectLockConfiguration(lock -> lock.objectLockEnabled(ObjectLockEnabled.ENABLED)
+                            .rule(rule -> rule.defaultRetention(retention -> retention
+                                    .mode(ObjectLockRetentionMode.COMPLIANCE)
+                                    .days(1)))));
+        }
+        return this;
+    }
+
+    /** Gives the AWS SDK of this JVM temporary credentials that allow only these actions. */
+    public void restrictTo(String... actions) {
+        String policy = """
+                {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["%s"],"Resource":["arn:aws:s3:::*"]}]}
+                """.formatted(String.join("\",\"", actions));
+        try (StsClient sts = StsClient.builder()
+                .endpointOverride(endpoint)
+                .region(Region.US_EAST_1)
+                .build()) {
+            Credentials temporary = sts.assumeRole(role -> role.policy(policy)).credentials();
+            System.setProperty("aws.accessKeyId", temporary.accessKeyId());
+            System.setProperty("aws.secretAccessKey", temporary.secretAccessKey());
+            System.setProperty("aws.sessionToken", temporary.sessionToken());
         }
     }
 
@@ -77,6 +118,7 @@ public final class S3Server implements AutoCloseable {
     public void close() {
         System.clearProperty("aws.accessKeyId");
         System.clearProperty("aws.secretAccessKey");
+        System.clearProperty("aws.sessionToken");
         process.destroyForcibly().onExit().join();
     }
 }

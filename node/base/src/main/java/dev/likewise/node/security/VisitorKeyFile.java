@@ -1,5 +1,6 @@
 package dev.likewise.node.security;
 
+import dev.likewise.common.CheckedText;
 import dev.likewise.common.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.CheckedText;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.node.api.Backups.BackupFile;
 import dev.likewise.node.runtime.disk.StoreBackups.BackupManifest;
 import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.StoreRejectedException;
-import dev.likewise.node.security.CheckedText;
 import dev.likewise.node.security.VisitorKeyFile;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.wire.Chain;

@@ -1,11 +1,11 @@
 package dev.likewise.node.runtime.disk;
 
+import dev.likewise.common.CheckedText;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.runtime.store.StoreRejectedException;
-import dev.likewise.node.security.CheckedText;
 import dev.likewise.replication.replica.Replica.StartMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

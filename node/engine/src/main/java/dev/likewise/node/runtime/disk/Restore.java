@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Restores a backup, a quarantined store or the store of a stopped node into a data directory. The data becomes a new
@@ -162,23 +161,9 @@ public final class Restore {
     }
 
     private static DiskException notABackup(Path dir, String reason) {
-        List<String> below = backupsBelow(dir);
-        return DiskException.rejected("'" + dir + "' is not a backup (" + reason + "): specify "
-                + (below.isEmpty()
-                        ? "a directory created by 'likewise backup', or a node's data directory"
-                        : "one of " + String.join(" ", below)));
-    }
-
-    /** Scheduled backups are two levels below the directory that the operator has chosen. */
-    private static List<String> backupsBelow(Path dir) {
-        try (Stream<Path> all = Files.walk(dir, 2)) {
-            return all.filter(one -> !one.equals(dir) && Files.isRegularFile(one.resolve(BackupManifest.FILE)))
-                    .map(Path::toString)
-                    .sorted()
-                    .toList();
-        } catch (IOException | UncheckedIOException e) {
-            return List.of();
-        }
+        return DiskException.rejected(
+                "'" + dir + "' is not a backup (" + reason + "): specify a node's data directory, or"
+                        + " a backup from 'likewise backup list " + (Files.isDirectory(dir) ? dir : "LOCATION") + "'");
     }
 
     private static Restorable describe(Path dir) throws IOException {

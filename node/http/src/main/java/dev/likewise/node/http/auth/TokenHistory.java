@@ -1,10 +1,10 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.common.CheckedText;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.ClaimSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
-import dev.likewise.node.security.CheckedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

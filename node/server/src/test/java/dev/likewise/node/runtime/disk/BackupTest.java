@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.CheckedText;
 import dev.likewise.common.Trees;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -20,7 +21,6 @@ import dev.likewise.node.runtime.disk.QuarantinedStore.RecoveryState;
 import dev.likewise.node.runtime.disk.Restore.Restored;
 import dev.likewise.node.runtime.store.DataDirectory;
 import dev.likewise.node.security.CapturedLog;
-import dev.likewise.node.security.CheckedText;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.likewise.node.security;
+package dev.likewise.common;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,8 @@ public final class CheckedText {
         }
     }
 
-    static String checksum(String text) {
+    /** Returns the CRC-32C of a text, in hexadecimal. */
+    public static String checksum(String text) {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().toHexDigits((int) crc.getValue());

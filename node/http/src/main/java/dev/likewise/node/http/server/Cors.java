@@ -26,13 +26,12 @@ public final class Cors {
     private static final HeaderBlock PREFLIGHT = HeaderBlock.of(
             "Access-Control-Allow-Methods",
             "GET, HEAD, POST, PUT, PATCH, DELETE",
-            "Access-Control-Allow-Headers",
-            "Authorization, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Likewise-Session,"
-                    + " Likewise-Tap-Age, Likewise-Tap-Before, Likewise-Tap-Time, Prefer, X-Request-Id, X-User-Id,"
-                    + " traceparent, tracestate",
+            "Vary",
+            "Access-Control-Request-Headers",
             "Access-Control-Max-Age",
             "600");
 
+    private static final Pattern HEADER_NAMES = Pattern.compile("[\\w!#$%&'*+.^`|~, -]+");
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
 
     private final Map<String, HeaderBlock> byOrigin = new HashMap<>();
@@ -122,9 +121,18 @@ public final class Cors {
         return allowed == null ? HeaderBlock.EMPTY : allowed;
     }
 
-    /** Returns the additional headers for an OPTIONS request if it is a preflight from an allowed origin. */
+    /**
+     * Returns the additional headers for an OPTIONS request if it is a preflight from an allowed origin. Such a page may
+     * send any header, as any other client can, because monitoring libraries add their own to all of its requests.
+     */
     HeaderBlock preflight(Request request) {
-        boolean preflight = request.header(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD) != null;
-        return preflight && allows(request.header(HttpHeaderNames.ORIGIN)) ? PREFLIGHT : HeaderBlock.EMPTY;
+        if (request.header(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD) == null
+                || !allows(request.header(HttpHeaderNames.ORIGIN))) {
+            return HeaderBlock.EMPTY;
+        }
+        String names = request.header(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS);
+        return names != null && HEADER_NAMES.matcher(names).matches()
+                ? PREFLIGHT.and("Access-Control-Allow-Headers", names)
+                : PREFLIGHT;
     }
 }

@@ -66,7 +66,11 @@ public class CorsTest {
                     .response()
                     .header("access-control-expose-headers");
             String sendable = client.request(
-                            "OPTIONS", "/v1/regions", "Origin: " + APP, "Access-Control-Request-Method: GET")
+                            "OPTIONS",
+                            "/v1/regions",
+                            "Origin: " + APP,
+                            "Access-Control-Request-Method: GET",
+                            "Access-Control-Request-Headers: Likewise-Session, Likewise-Tap-Age, Likewise-Tap-Before, Likewise-Tap-Time")
                     .response()
                     .header("access-control-allow-headers");
 
@@ -80,7 +84,9 @@ public class CorsTest {
     }
 
     @Test
-    void allowedOriginPassesPreflight() {
+    void allowedOriginPassesPreflightWithTheHeadersOfMonitoringLibraries() {
+        String names = "authorization,b3,baggage,likewise-session,likewise-tap-time,newrelic,request-id,sentry-trace,"
+                + "uber-trace-id,x-amzn-trace-id,x-datadog-trace-id,x-user-id";
         try (RunningNode running = allowing(APP);
                 RawClient client = running.raw()) {
             RawClient.ReceivedResponse preflight = client.request(
@@ -88,14 +94,31 @@ public class CorsTest {
                             "/v1/posts/p/likes",
                             "Origin: " + APP,
                             "Access-Control-Request-Method: POST",
-                            "Access-Control-Request-Headers: x-user-id")
+                            "Access-Control-Request-Headers: " + names)
                     .response();
 
             assertThat(preflight.status()).isEqualTo(204);
             assertThat(preflight.header("access-control-allow-origin")).isEqualTo(APP);
             assertThat(preflight.header("access-control-allow-methods")).contains("POST", "DELETE");
-            assertThat(preflight.header("access-control-allow-headers"))
-                    .contains("X-User-Id", "Likewise-Session", "Likewise-Tap-Time");
+            assertThat(preflight.header("access-control-allow-headers")).isEqualTo(names);
+            assertThat(client.request(
+                                    "OPTIONS",
+                                    "/v1/ping",
+                                    "Origin: https://other.example",
+                                    "Access-Control-Request-Method: GET",
+                                    "Access-Control-Request-Headers: " + names)
+                            .response()
+                            .headers())
+                    .doesNotContainKeys("access-control-allow-headers", "access-control-allow-origin");
+            assertThat(client.request(
+                                    "OPTIONS",
+                                    "/v1/ping",
+                                    "Origin: " + APP,
+                                    "Access-Control-Request-Method: GET",
+                                    "Access-Control-Request-Headers: a\tb")
+                            .response()
+                            .status())
+                    .isEqualTo(204);
         }
     }
 

@@ -89,7 +89,15 @@ public class RequestIdTest {
     @Test
     void pagesOfOtherOriginsCanSendAndReadIt() {
         HttpResponse<String> preflight = running.call(
-                "OPTIONS", running.uri(LIKES), "", "Origin", ORIGIN, "Access-Control-Request-Method", "POST");
+                "OPTIONS",
+                running.uri(LIKES),
+                "",
+                "Origin",
+                ORIGIN,
+                "Access-Control-Request-Method",
+                "POST",
+                "Access-Control-Request-Headers",
+                HEADER);
 
         assertThat(preflight
                         .headers()

@@ -21,12 +21,11 @@ public_certificate() {
 }
 
 # start_services: Keycloak as login.example, and MinIO as Amazon S3. $scratch/public gets the certificates of these
-# and of the regions, and their authority as ca.pem and as Java's cacerts.
+# and of the regions, and their authority as ca.pem.
 start_services() {
     local public=$scratch/public name
     mkdir -p "$public" "$scratch/minio-tls"
     localhost_certificate "$public/ca"
-    keytool -importcert -noprompt -file "$public/ca.pem" -storetype JKS -keystore "$public/cacerts" -storepass changeit 2>/dev/null
     for name in login.example $bucket_host {eu,us}.likes.example; do public_certificate "$name"; done
     ip link set lo up
     ip address add $provider dev lo

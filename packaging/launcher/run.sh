@@ -44,11 +44,13 @@ command_of() {
 run() {
     name=$1
     shift
+    collector=Serial
     case $name in
         node | gateway | dev | demo)
             # Servers: G1 for short pauses (set explicitly, because on small machines the JVM would choose the serial collector).
             # A node that runs out of memory must exit. Netty's leak detection is only for tests.
-            flags='-XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled'
+            collector=G1
+            flags='-XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled'
             # Caches and filters are read at random, and huge pages make that cheaper. The JVM warns if there are none.
             if grep -qs -e '\[madvise\]' -e '\[always\]' /sys/kernel/mm/transparent_hugepage/enabled; then
                 flags="$flags -XX:+UseTransparentHugePages"
@@ -60,16 +62,24 @@ run() {
             ;;
         sim | chaos | bench | replay)
             # Long computations where only throughput counts.
-            flags='-XX:+UseParallelGC -Dio.netty.leakDetection.level=disabled'
+            collector=Parallel
+            flags='-Dio.netty.leakDetection.level=disabled'
             ;;
         notify | archive | backup | restore)
             # These run for long, so the optimizing compiler pays off. On running out of memory they exit, to be restarted.
-            flags='-XX:+UseSerialGC -Xmx512m -XX:+ExitOnOutOfMemoryError'
+            flags='-Xmx512m -XX:+ExitOnOutOfMemoryError'
             ;;
         *)
             # Client commands exit before the optimizing compiler would help.
-            flags='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m'
+            flags='-XX:TieredStopAtLevel=1 -Xmx512m'
             ;;
+    esac
+    # Every JVM reads these, and a platform may set them for all of its applications.
+    ambient=${JAVA_TOOL_OPTIONS:+$JAVA_TOOL_OPTIONS }${JDK_JAVA_OPTIONS:+$JDK_JAVA_OPTIONS }${_JAVA_OPTIONS:-}
+    # Java does not start with two collectors.
+    case "$ambient ${LIKEWISE_JAVA_OPTS:-}" in
+        *+UseG1GC* | *+UseParallelGC* | *+UseSerialGC* | *+UseShenandoahGC* | *+UseZGC*) ;;
+        *) flags="-XX:+Use${collector}GC $flags" ;;
     esac
     case $name in
         node | gateway | dev | demo | restore | notify | archive)
@@ -84,11 +94,9 @@ run() {
         flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
     fi
 
-    # Java decodes arguments according to the locale. In the C locale, as under cron, it cannot decode non-ASCII ids.
-    case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
-        *[Uu][Tt][Ff]-8* | *[Uu][Tt][Ff]8*) ;;
-        *) LC_ALL=C.UTF-8 && export LC_ALL ;;
-    esac
+    # Java decodes arguments according to the locale. It cannot decode non-ASCII ids in the C locale, as under cron, or
+    # in one that is not installed, as when ssh passes on the client's.
+    export LC_ALL=C.UTF-8
 
     # Pass on the terminal's width. Shells do not export it, and Java cannot determine it.
     if [ -z "${COLUMNS:-}" ] && [ -t 1 ]; then
@@ -102,6 +110,13 @@ run() {
 
     # Both lists are split into words on purpose, but Java expands their wildcards itself.
     set -f
+    # Options for other applications can name a heap that exceeds ours, or an agent that this runtime cannot load.
+    # shellcheck disable=SC2086
+    if [ -n "$ambient" ] && ! "$java" -XX:-UsePerfData $flags -version </dev/null >/dev/null 2>&1; then
+        say 'ignoring JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS and _JAVA_OPTIONS, because Java does not start with them:' \
+            'set the options for Likewise in LIKEWISE_JAVA_OPTS'
+        unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    fi
     # shellcheck disable=SC2086
     exec "$java" -XX:-UsePerfData $flags "-Dlikewise.program=$program" ${LIKEWISE_JAVA_OPTS:-} "$@"
 }

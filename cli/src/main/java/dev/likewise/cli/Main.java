@@ -1,6 +1,7 @@
 package dev.likewise.cli;
 
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.client.SystemTrustStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,7 @@ public final class Main {
 
     /** Runs one command and exits with its status. */
     public static void main(String[] arguments) {
+        SystemTrustStore.install();
         System.exit(run(Shell.ofProcess(), arguments));
     }
 

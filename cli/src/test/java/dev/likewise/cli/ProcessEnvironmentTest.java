@@ -11,9 +11,14 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Behavior that a JVM fixes when it starts, so that each test needs a process of its own. */
 @Slow
@@ -56,6 +61,56 @@ class ProcessEnvironmentTest {
                 process.destroyForcibly().waitFor();
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SSL_CERT_FILE, certs/bundle", "SSL_CERT_DIR, certs"})
+    void authoritiesOfTheSystemAreTrusted(String variable, String path, @TempDir Path dir) throws Exception {
+        try (TlsServer server = new TlsServer(dir, TlsServer.Certificate.VALID)) {
+            Files.writeString(
+                    Files.createDirectory(dir.resolve("certs")).resolve("bundle"),
+                    "# Fő\n-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
+                            + Files.readString(server.caFile()));
+            Map<String, String> system = Map.of(variable, dir.resolve(path).toString());
+            String check =
+                    "gateway --check --region us --cell-url a=http://127.0.0.1:1 --jwt-audience a --jwt-jwks-url "
+                            + server.url();
+
+            assertThat(output(start(check, Map.of()))).contains("certificate").doesNotContain("status 204");
+            assertThat(output(start(check, system))).contains("status 204");
+        }
+    }
+
+    @Test
+    void launcherKeepsTheJavaOptionsOfAPlatformUnlessJavaCannotStartWithThem() throws Exception {
+        assertThat(launch("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC -Dplatform=kept"))
+                .contains("platform = kept")
+                .doesNotContain("ignoring");
+        for (String options : List.of("-javaagent:/missing.jar", "-Xms1g", "-XX:+UseConcMarkSweepGC")) {
+            assertThat(launch("JAVA_TOOL_OPTIONS", options)).contains("ignoring JAVA_TOOL_OPTIONS");
+        }
+    }
+
+    @Test
+    void launcherDecodesArgumentsAsUtf8IfTheLocaleIsNotInstalled() throws Exception {
+        assertThat(launch("LC_ALL", "xx_XX.UTF-8")).contains("sun.jnu.encoding = UTF-8");
+    }
+
+    /** Returns the properties of a JVM that the launcher has started. */
+    private static String launch(String variable, String value) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(
+                "sh", "-uc", ". ../packaging/launcher/run.sh; run count -XshowSettings:properties -version");
+        builder.environment()
+                .putAll(Map.of("root", ".", "java", Jvm.command("").get(0), "java_version", "17", variable, value));
+        Process process = builder.start();
+        String output = output(process);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    private static String output(Process process) throws IOException {
+        return new String(process.getErrorStream().readAllBytes(), UTF_8)
+                + new String(process.getInputStream().readAllBytes(), UTF_8);
     }
 
     /** Demands credentials from the next request, and returns its header lines. */

@@ -1,5 +1,6 @@
 package dev.likewise.kafka.command;
 
+import dev.likewise.client.SystemTrustStore;
 import dev.likewise.kafka.CommonSettings;
 import dev.likewise.kafka.connect.LikewiseSourceConnector;
 import dev.likewise.kafka.streams.RegisterDump;
@@ -63,6 +64,7 @@ public final class Main {
             System.err.print(USAGE);
             System.exit(2);
         }
+        SystemTrustStore.install();
         Throwable failure;
         try {
             if (words.get(0).equals("dump")) {

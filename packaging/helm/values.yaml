@@ -60,7 +60,7 @@ secrets:
   # The variables with which backups and restores reach the bucket: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   s3: ""
 
-  # For the links between nodes: tls.crt, tls.key and ca.crt. Keys are in PKCS#8.
+  # For the links between nodes: tls.crt, tls.key and ca.crt.
   link: likewise-link
   # Turns on TLS for the admin port: tls.crt, tls.key and ca.crt. The certificate of nodes names
   # NAME-nodes.NAMESPACE.svc.cluster.local and *.NAME-nodes.NAMESPACE.svc.cluster.local. That of gateways names

@@ -32,7 +32,6 @@
 {{- if not $issuer }}
   {{- fail (printf "certManager.%s needs an issuer: set certManager.issuerRef.name, or certManager.%s.issuerRef.name" $port $port) }}
 {{- end }}
-{{- /* Likewise reads only PKCS#8, which is not the default of cert-manager. */}}
 {{- $defaults := dict
   "issuerRef" $issuer
   "usages" (list "digital signature" "server auth")

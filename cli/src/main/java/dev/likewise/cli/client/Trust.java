@@ -1,14 +1,13 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.common.Pem;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -36,14 +35,11 @@ public final class Trust {
      * @throws CertificateException if it holds none
      */
     public static Trust in(Path file) throws IOException, CertificateException {
-        try (InputStream pem = Files.newInputStream(file)) {
-            List<Certificate> authorities =
-                    List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(pem));
-            if (authorities.isEmpty()) {
-                throw new CertificateException("none in it");
-            }
-            return new Trust(authorities);
+        List<Certificate> authorities = Pem.certificates(Files.readAllBytes(file));
+        if (authorities.isEmpty()) {
+            throw new CertificateException("none in it");
         }
+        return new Trust(authorities);
     }
 
     /**

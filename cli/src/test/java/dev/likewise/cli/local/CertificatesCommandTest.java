@@ -63,6 +63,17 @@ class CertificatesCommandTest {
     }
 
     @Test
+    void keyInTheFileOfTheAuthorityDoesNotReachTheNodes() throws IOException {
+        succeed("certificates --cluster prod --dir DIR/keys eu/a=127.0.0.1");
+        String authority = Files.readString(dir.resolve("keys/ca.pem"));
+        Files.writeString(dir.resolve("keys/ca.pem"), Files.readString(dir.resolve("keys/ca.key")) + authority);
+
+        succeed("certificates --cluster prod --dir DIR/keys eu/b=127.0.0.1");
+
+        assertThat(dir.resolve("keys/eu/b/ca.pem")).hasContent(authority);
+    }
+
+    @Test
     void renewalKeepsTheAuthorityAndKeysArePrivate() throws IOException, GeneralSecurityException {
         String issue = "certificates --cluster prod --dir DIR/keys eu/a=*.eu.example,1st.example,fd00::1";
         succeed(issue);

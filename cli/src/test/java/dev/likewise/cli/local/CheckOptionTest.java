@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code node --check} and {@code gateway --check}, compared with a real start. */
@@ -78,6 +80,80 @@ class CheckOptionTest {
 
         assertFailsLikeStartup(NODE + " " + settings);
         assertFailsLikeStartup(GATEWAY + " " + settings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "settings, --config KEYS/settings",
+        "secret, --jwt-secret-file KEYS/secret",
+        "jwks, --jwt-audience a --jwt-jwks-file KEYS/jwks",
+        "ca, --jwt-audience a --jwt-jwks-url https://127.0.0.1:1 --jwt-ca-file KEYS/ca",
+        "secret, --jwt-audience a --jwt-jwks-url https://127.0.0.1:1 --jwt-cache-file KEYS/secret",
+        "secret, --auth visitor --visitor-key-file KEYS/secret",
+        "credentials, --admin-credentials-file KEYS/credentials",
+        "secret, --filter-url http://127.0.0.1:1 --filter-token-file KEYS/secret",
+        "key, --tls-cert-file KEYS/cert --tls-key-file KEYS/key",
+        "cert, --admin-tls-cert-file KEYS/cert --admin-tls-key-file KEYS/key",
+        "ca, --gossip-tls-cert-file KEYS/cert --gossip-tls-key-file KEYS/key --gossip-tls-ca-file KEYS/ca",
+        "secret, --cell-token-file KEYS/secret",
+        "ca, --cell-ca-file KEYS/ca"
+    })
+    void fileOrDirectoryThatEveryUserCanModifyIsRejected(String file, String settings) throws IOException {
+        Path keys = writeKeys();
+        RunningCommand.init(words(NODE));
+        List<String> servers = settings.startsWith("--cell")
+                ? List.of(GATEWAY)
+                : settings.startsWith("--gossip") ? List.of(NODE) : List.of(NODE, GATEWAY);
+
+        for (Path open : List.of(keys.resolve(file), keys)) {
+            for (String server : servers) {
+                String line = server + " " + settings.replace("KEYS", "DIR/keys");
+                Files.setAttribute(open, "unix:mode", 0777);
+                assertThat(CommandRun.of(words(line + " --check")).err()).contains("run: chmod o-w " + open);
+                assertFailsLikeStartup(line);
+
+                Files.setAttribute(open, "unix:mode", 0775);
+                assertThat(CommandRun.of(words(line + " --check")).toString()).doesNotContain("every user");
+            }
+        }
+    }
+
+    @Test
+    void secretThatEveryUserCanReadPassesWithAWarning() throws IOException {
+        Path secret = writeKeys().resolve("secret");
+        Stream.of(dir, secret.getParent())
+                .forEach(directory -> directory.toFile().setExecutable(true, false));
+        for (String server : List.of(NODE + PEER, GATEWAY)) {
+            String line = server + " --jwt-secret-file " + secret;
+            Files.setAttribute(secret, "unix:mode", 0644);
+            assertThat(assertPasses(line).out()).contains("run: chmod o-r " + secret);
+
+            Files.setAttribute(secret, "unix:mode", 0640);
+            assertThat(assertPasses(line).out()).doesNotContain("every user");
+        }
+    }
+
+    @Test
+    void publicKeyIsNotASecret() throws IOException {
+        writeKeys();
+
+        assertFailsLikeStartup(GATEWAY + " --jwt-secret-file DIR/keys/cert");
+    }
+
+    private Path writeKeys() throws IOException {
+        Path keys = Files.createDirectory(dir.resolve("keys"));
+        TestAuthority authority = new TestAuthority("ca");
+        TestAuthority.Issued issued = authority.issue("spiffe://c/us");
+        Map.of(
+                        "settings", "",
+                        "secret", "s".repeat(44),
+                        "jwks", "{\"keys\":[{\"kty\":\"oct\",\"k\":\"" + "s".repeat(44) + "\"}]}",
+                        "credentials", "#",
+                        "ca", authority.certificate(),
+                        "cert", issued.certificate(),
+                        "key", issued.key())
+                .forEach((name, text) -> TestAuthority.write(keys.resolve(name), text));
+        return keys;
     }
 
     @Test

@@ -40,6 +40,11 @@ public final class PrivateFiles {
         return FileChannel.open(file, all, mode(file, "rw-------"));
     }
 
+    /** Creates a file that holds no secret. The umask decides whether others can read it, but they cannot write. */
+    public static void createReadOnlyForOthers(Path file) throws IOException {
+        Files.createFile(file, mode(file, "rw-rw-r--"));
+    }
+
     /** As {@link Files#newOutputStream}, with mode 0600 for a new file. */
     public static OutputStream newOutputStream(Path file) throws IOException {
         return Channels.newOutputStream(open(file, StandardOpenOption.TRUNCATE_EXISTING));

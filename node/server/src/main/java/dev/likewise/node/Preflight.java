@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.likewise.common.HostPort.ListenException;
+import dev.likewise.common.ProtectedFiles;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
@@ -96,8 +97,8 @@ public final class Preflight {
     /** Like {@link #check(NodeConfig)}, but throws as {@link Gateway#start} would. */
     public static List<String> check(GatewayConfig config) throws IOException {
         config.requireCells();
-        LinkPool.requireUsableFiles(config.cells());
         requireKeys(config.api(), Optional.empty());
+        LinkPool.requireUsableFiles(config.cells());
         requireLocal(config.api().ports());
         return requireReady(warnings(config), Auth.probe(config.api().auth(), Optional.empty()));
     }
@@ -106,7 +107,9 @@ public final class Preflight {
         if (probe.notReady().isPresent()) {
             throw new IOException(probe.notReady().get());
         }
-        return Stream.concat(warnings.stream(), probe.warnings().stream()).toList();
+        return Stream.of(warnings, probe.warnings(), Tracing.probe())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Runs first at startup, so that a mistyped file name does not leave a store behind. */
@@ -123,7 +126,6 @@ public final class Preflight {
     static void requireKeys(ApiSettings api, Optional<Path> data) throws IOException {
         Auth.requireReadable(api.auth(), data);
         FilterHook.validateTokenFile(api.comments());
-        Tracing.start(Map.of()).close();
         for (Optional<TlsFiles> tls : List.of(api.tls().http(), api.tls().admin())) {
             if (tls.isPresent()) {
                 Tls.requireUsable(tls.get());
@@ -149,7 +151,17 @@ public final class Preflight {
     /** Returns the problems of this machine that a node's health does not cover, each with its remedy. */
     public static List<String> warnings(NodeConfig config) {
         int files = config.api().limits().connectionsMax() + StoreSettings.OPEN_FILES_MAX;
-        return Stream.of(tooFewFiles(files), volatileDisk(config.data().toAbsolutePath()), unknownUrl(config.api()))
+        return withDisclosedSecrets(
+                config.effective(),
+                List.of(tooFewFiles(files), volatileDisk(config.data().toAbsolutePath()), unknownUrl(config.api())));
+    }
+
+    private static List<String> withDisclosedSecrets(Map<String, String> settings, List<Optional<String>> warnings) {
+        Stream<Optional<String>> disclosed = settings.entrySet().stream()
+                .filter(setting -> setting.getKey().matches(".*-(key|secret|token)-file"))
+                .map(setting -> ProtectedFiles.disclosure(Path.of(setting.getValue()))
+                        .map(issue -> setting.getKey() + ": '" + setting.getValue() + "' " + issue));
+        return Stream.concat(warnings.stream(), disclosed)
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -163,8 +175,8 @@ public final class Preflight {
                         jwt.providerSetting().isPresent() && jwt.cacheFile().isEmpty())
                 .map(jwt -> "If this gateway restarts during an outage of the identity provider, it is not ready until"
                         + " that ends: set jwt-cache-file to a file in a writable directory");
-        return Stream.concat(tooFewFiles(config.api().limits().connectionsMax()).stream(), noKeyCache.stream())
-                .toList();
+        return withDisclosedSecrets(
+                config.effective(), List.of(tooFewFiles(config.api().limits().connectionsMax()), noKeyCache));
     }
 
     private static Optional<String> unknownUrl(ApiSettings api) {

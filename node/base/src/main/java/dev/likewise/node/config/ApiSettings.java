@@ -210,7 +210,7 @@ public record ApiSettings(
             @Setting(
                     name = "tls-key-file",
                     agree = LOCAL,
-                    help = "The private key of that certificate, as unencrypted PKCS#8 in PEM.")
+                    help = "The private key of that certificate, unencrypted and in PEM.")
             Optional<Path> keyFile,
 
             @Setting(

@@ -1,6 +1,7 @@
 package dev.likewise.node.config;
 
 import dev.likewise.common.EditDistance;
+import dev.likewise.common.ProtectedFiles;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -84,6 +85,9 @@ final class SettingSources {
     }
 
     private void addFile(Path file) {
+        ProtectedFiles.violation(file).ifPresent(violation -> {
+            throw new IllegalArgumentException("config: '" + file + "' " + violation);
+        });
         SettingsFile.read(file).forEach((name, values) -> {
             // Templates such as ${PEERS:-} produce an empty variable where their author means none.
             RawValue earlier = given.get(name);

@@ -1,5 +1,6 @@
 package dev.likewise.node.security;
 
+import dev.likewise.common.Pem;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.node.security.TlsFiles.PemFile;
@@ -14,10 +15,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -99,7 +100,8 @@ public final class CertificateAuthority {
         }
         TlsFiles node = pair(target, "node");
         generate(Optional.of(authority), "Likewise node in " + region, days, extensions, node);
-        PrivateFiles.replace(target.resolve("ca.pem"), files.certificates().bytes());
+        // Not a copy of the file, which may also hold the authority's key.
+        PrivateFiles.replace(target.resolve("ca.pem"), pem(authority.chain()));
         return TlsKeyPair.read(node).term().until();
     }
 
@@ -138,16 +140,11 @@ public final class CertificateAuthority {
                 }
                 keytool(options, file, password);
                 KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
-                StringBuilder chain = new StringBuilder();
-                for (Certificate certificate : store.getCertificateChain("new")) {
-                    chain.append(pem("CERTIFICATE", certificate.getEncoded()));
-                }
-                String key = pem(
+                String key = Pem.encode(
                         "PRIVATE KEY",
                         store.getKey("new", password.toCharArray()).getEncoded());
                 PrivateFiles.replace(target.key().path(), key.getBytes(StandardCharsets.US_ASCII));
-                PrivateFiles.replace(
-                        target.certificates().path(), chain.toString().getBytes(StandardCharsets.US_ASCII));
+                PrivateFiles.replace(target.certificates().path(), pem(store.getCertificateChain("new")));
             } finally {
                 Trees.remove(scratch);
             }
@@ -187,9 +184,15 @@ public final class CertificateAuthority {
         }
     }
 
-    private static String pem(String type, byte[] content) {
-        return "-----BEGIN " + type + "-----\n"
-                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + type
-                + "-----\n";
+    private static byte[] pem(Certificate[] certificates) {
+        StringBuilder text = new StringBuilder();
+        try {
+            for (Certificate certificate : certificates) {
+                text.append(Pem.encode("CERTIFICATE", certificate.getEncoded()));
+            }
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("Java cannot write a certificate that it has read", e);
+        }
+        return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -1,13 +1,13 @@
 package dev.likewise.node.security;
 
-import java.io.ByteArrayInputStream;
+import dev.likewise.common.Pem;
+import dev.likewise.common.ProtectedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The files of a certificate and its key.
  *
  * @param certificates the chain in PEM format, leaf certificate first
- * @param key the private key in PEM format: unencrypted PKCS#8
+ * @param key the unencrypted private key in PEM format; may be the same file
  * @param checkMillis how often to poll for changes
  */
 public record TlsFiles(PemFile certificates, PemFile key, long checkMillis) {
@@ -62,9 +62,13 @@ public record TlsFiles(PemFile certificates, PemFile key, long checkMillis) {
         /**
          * The file's bytes. Blocks.
          *
-         * @throws IOException if the file is unreadable
+         * @throws IOException if the file is unreadable, or every user can modify it
          */
         byte[] bytes() throws IOException {
+            Optional<String> violation = ProtectedFiles.violation(path);
+            if (violation.isPresent()) {
+                throw new IOException(setting + ": " + path + " " + violation.get());
+            }
             try {
                 return Files.readAllBytes(path);
             } catch (IOException e) {
@@ -81,8 +85,7 @@ public record TlsFiles(PemFile certificates, PemFile key, long checkMillis) {
          */
         public X509Certificate[] certificates(String expected) throws IOException {
             try {
-                Collection<? extends Certificate> all =
-                        CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(bytes()));
+                List<Certificate> all = Pem.certificates(bytes());
                 if (all.isEmpty()) {
                     throw invalid("has no certificate", expected, null);
                 }

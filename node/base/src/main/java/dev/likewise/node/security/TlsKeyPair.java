@@ -1,25 +1,29 @@
 package dev.likewise.node.security;
 
+import dev.likewise.common.Pem;
+import dev.likewise.common.ShellWords;
 import dev.likewise.node.security.TlsFiles.PemFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
+import java.util.Arrays;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A certificate chain and the matching private key, read from PEM files. Immutable. */
 public final class TlsKeyPair {
     private static final String CERTIFICATES = "PEM certificates, leaf certificate first";
-    private static final String KEY = "an unencrypted PKCS#8 key in PEM, as openssl pkcs8 -topk8 -nocrypt writes";
-    private static final Pattern PKCS8 =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
+    private static final String KEY = "an unencrypted key in PEM, as PKCS#8, PKCS#1 or SEC1";
+    private static final String PKCS8 = "PRIVATE KEY";
+    private static final int DER_INTEGER = 0x02;
+    private static final int DER_OCTET_STRING = 0x04;
+    private static final int DER_SEQUENCE = 0x30;
     /** Signature algorithms by the algorithm of the public key. */
     private static final Map<String, String> SIGNATURES =
             Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
@@ -51,7 +55,7 @@ public final class TlsKeyPair {
         if (!SIGNATURES.containsKey(algorithm)) {
             throw files.certificates().invalid("has a key of type " + algorithm, CERTIFICATES, null);
         }
-        PrivateKey key = key(files.key(), algorithm);
+        PrivateKey key = key(files.key(), chain[0].getPublicKey());
         if (!keyMatches(chain[0], key, SIGNATURES.get(algorithm))) {
             throw files.key()
                     .invalid(
@@ -63,17 +67,49 @@ public final class TlsKeyPair {
         return new TlsKeyPair(chain, key, CertificateValidity.of(files.certificates(), chain));
     }
 
-    private static PrivateKey key(PemFile file, String algorithm) throws IOException {
-        Matcher block = PKCS8.matcher(new String(file.bytes(), StandardCharsets.US_ASCII));
-        if (!block.find()) {
-            throw file.invalid("has no such key", KEY, null);
+    private static PrivateKey key(PemFile file, PublicKey certified) throws IOException {
+        Pem block = Pem.blocks(file.bytes(), PKCS8).stream()
+                .findFirst()
+                .orElseThrow(() -> file.invalid("has no such key", KEY, null));
+        if (block.isEncrypted()) {
+            throw file.invalid(
+                    "is encrypted: use the copy that this command writes: openssl pkey -in "
+                            + ShellWords.quoted(file.path()) + " -out " + ShellWords.quoted(file.path() + ".plain"),
+                    KEY,
+                    null);
         }
+        String algorithm = certified.getAlgorithm();
         try {
-            byte[] encoded = Base64.getMimeDecoder().decode(block.group(1));
+            byte[] encoded = block.label().equals(PKCS8) ? block.decode() : toPkcs8(block.decode(), certified);
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw file.invalid("is not a key of type " + algorithm + ", as the certificate requires", KEY, e);
         }
+    }
+
+    /**
+     * Java reads only PKCS#8 (RFC 5208), which is a PKCS#1 or SEC1 key after a version and an algorithm identifier.
+     * The encoding of the public key begins with the same identifier.
+     */
+    private static byte[] toPkcs8(byte[] key, PublicKey certified) {
+        byte[] info = certified.getEncoded();
+        // A length byte with the high bit set counts the bytes of the length. The identifier is too short for that.
+        int start = info[1] < 0 ? 2 + (info[1] & 0x7f) : 2;
+        byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + info[start + 1]);
+        return der(DER_SEQUENCE, der(DER_INTEGER, new byte[] {0}), algorithm, der(DER_OCTET_STRING, key));
+    }
+
+    private static byte[] der(int tag, byte[]... parts) {
+        int length = Stream.of(parts).mapToInt(part -> part.length).sum();
+        int lengthBytes = length < 0x80 ? 0 : length < 0x100 ? 1 : 2;
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        out.write(lengthBytes == 0 ? length : 0x80 | lengthBytes);
+        for (int i = lengthBytes - 1; i >= 0; i--) {
+            out.write(length >> (Byte.SIZE * i));
+        }
+        Stream.of(parts).forEach(out::writeBytes);
+        return out.toByteArray();
     }
 
     /** Whether the key matches the certificate. While files are replaced, one can be new and the other old. */

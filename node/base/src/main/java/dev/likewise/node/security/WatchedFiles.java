@@ -1,5 +1,6 @@
 package dev.likewise.node.security;
 
+import dev.likewise.common.ProtectedFiles;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -120,7 +121,11 @@ public final class WatchedFiles<T> implements Monitored {
         return files.stream().map(WatchedFiles::content).toList();
     }
 
+    /** A file that every user can modify counts as missing, so that a change of its mode runs the loader too. */
     private static ByteBuffer content(Path file) {
+        if (ProtectedFiles.violation(file).isPresent()) {
+            return MISSING;
+        }
         try (InputStream in = Files.newInputStream(file)) {
             return ByteBuffer.wrap(in.readNBytes(BYTES_MAX));
         } catch (IOException e) {

@@ -1,24 +1,22 @@
 package dev.likewise.node.telemetry;
 
+import dev.likewise.common.ShellWords;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
  * Formats values for messages and commands. Numbers are rounded coarsely, so that a message does not change constantly.
  */
 public final class Formats {
-    private static final Pattern PLAIN = Pattern.compile("[\\w./:=@%,+-]+");
     private static final List<String> PREFIXES = List.of("", "Ki", "Mi", "Gi", "Ti");
 
     private Formats() {}
 
     /** Quotes a value as one word for a POSIX shell. */
     public static String quoted(Object word) {
-        String text = word.toString();
-        return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWords.quoted(word);
     }
 
     /** Quotes the absolute form of a path. */

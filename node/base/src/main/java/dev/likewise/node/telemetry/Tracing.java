@@ -15,8 +15,8 @@ import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import io.opentelemetry.sdk.common.Clock;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.resources.ResourceBuilder;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -24,24 +24,36 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The OpenTelemetry SDK of one node or gateway, which the standard {@code OTEL_*} variables configure. Unless they name
  * an endpoint or an exporter, no SDK is created. Thread-safe.
  */
-public final class Tracing implements AutoCloseable {
+public final class Tracing implements Monitored, AutoCloseable {
     /** Records nothing. */
     public static final Tracing OFF = new Tracing(null);
 
     /** How many sampled traces per second untrusted callers may continue. Their sampling decision is not ours. */
     static final int UNTRUSTED_PER_SECOND = 100;
 
+    private static final Logger LOG = LoggerFactory.getLogger(Tracing.class);
     private static final String PROTOCOL = "http/protobuf";
     private static final long FLUSH_SECONDS = 3;
 
     /** A platform may set these variables for all of its services, but metrics and logs have their own outputs. */
-    private static final Map<String, String> ONLY_TRACES =
-            Map.of("otel.metrics.exporter", "none", "otel.logs.exporter", "none", "otel.propagators", "tracecontext");
+    private static final Map<String, String> ONLY_TRACES = Map.of(
+            "otel.traces.exporter",
+            "otlp",
+            "otel.exporter.otlp.traces.protocol",
+            PROTOCOL,
+            "otel.metrics.exporter",
+            "none",
+            "otel.logs.exporter",
+            "none",
+            "otel.propagators",
+            "tracecontext");
 
     /** All are {@code null} while tracing is off. */
     private final OpenTelemetrySdk sdk;
@@ -49,7 +61,15 @@ public final class Tracing implements AutoCloseable {
     private final Tracer tracer;
     private final Bucket untrusted;
 
+    /** Why tracing is off although the environment asks for it. */
+    private final Optional<String> warning;
+
     Tracing(OpenTelemetrySdk sdk) {
+        this(sdk, Optional.empty());
+    }
+
+    private Tracing(OpenTelemetrySdk sdk, Optional<String> warning) {
+        this.warning = warning;
         this.sdk = sdk;
         tracer = sdk == null ? null : sdk.getTracer("dev.likewise");
         untrusted = sdk == null
@@ -62,42 +82,58 @@ public final class Tracing implements AutoCloseable {
     }
 
     /**
-     * Starts the SDK if the environment asks for it.
+     * Starts the SDK if the environment asks for it. A platform sets these variables for all of its services, so one
+     * that cannot be used only turns tracing off, with a warning.
      *
      * @param resource the attributes of this process, which the environment can override
-     * @throws IOException if a variable cannot be used
      */
-    public static Tracing start(Map<String, String> resource) throws IOException {
+    public static Tracing start(Map<String, String> resource) {
+        Tracing tracing = configure(resource);
+        tracing.warning.ifPresent(LOG::warn);
+        return tracing;
+    }
+
+    /** Returns the warnings that {@link #start} would log. */
+    public static List<String> probe() {
+        try (Tracing tracing = configure(Map.of())) {
+            return tracing.warning.stream().toList();
+        }
+    }
+
+    private static Tracing configure(Map<String, String> resource) {
         Optional<String> endpoint = variable("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT");
-        String exporter = variable("OTEL_TRACES_EXPORTER").orElse(endpoint.isPresent() ? "otlp" : "none");
-        if (exporter.equals("none") || variable("OTEL_SDK_DISABLED").orElse("").equalsIgnoreCase("true")) {
+        String exporters = variable("OTEL_TRACES_EXPORTER").orElse(endpoint.isPresent() ? "otlp" : "none");
+        if (exporters.equals("none") || variable("OTEL_SDK_DISABLED").orElse("").equalsIgnoreCase("true")) {
             return OFF;
         }
-        if (!exporter.equals("otlp")) {
-            throw new IOException("OTEL_TRACES_EXPORTER: '" + exporter + "' (expected: otlp or none)");
+        if (!List.of(exporters.split("\\s*,\\s*")).contains("otlp")) {
+            return unusable("OTEL_TRACES_EXPORTER is '" + exporters + "' (expected: otlp or none)");
         }
         String protocol = variable("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL")
                 .orElse(PROTOCOL);
         if (!protocol.equals(PROTOCOL)) {
-            throw new IOException(
-                    "the OTLP protocol is '" + protocol + "' (expected: OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=" + PROTOCOL
-                            + ", with the collector's HTTP port, usually 4318, in the endpoint)");
+            return unusable("the OTLP protocol is '" + protocol + "': set OTEL_EXPORTER_OTLP_TRACES_PROTOCOL="
+                    + PROTOCOL + " and OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=http://COLLECTOR:4318/v1/traces,"
+                    + " or OTEL_TRACES_EXPORTER=none");
         }
         try {
             return new Tracing(AutoConfiguredOpenTelemetrySdk.builder()
-                    .addPropertiesSupplier(() -> Map.of("otel.exporter.otlp.protocol", PROTOCOL))
                     .addPropertiesCustomizer(given -> ONLY_TRACES)
                     .addResourceCustomizer((given, properties) -> withDefaults(given, resource))
                     .disableShutdownHook()
                     .build()
                     .getOpenTelemetrySdk());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             // The SDK quotes what it rejects, and the headers hold the collector's token.
-            throw new IOException(
+            return unusable(
                     String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("header")
-                            ? "OTEL_EXPORTER_OTLP_HEADERS: not valid (expected: NAME=VALUE,NAME=VALUE)"
-                            : "an OTEL_* variable is not valid: " + e.getMessage());
+                            ? "OTEL_EXPORTER_OTLP_HEADERS is not valid (expected: NAME=VALUE,NAME=VALUE)"
+                            : "an OTEL_* variable cannot be used: " + e.getMessage());
         }
+    }
+
+    private static Tracing unusable(String reason) {
+        return new Tracing(null, Optional.of("Traces are not exported, because " + reason));
     }
 
     /** Returns the first variable that is set. As in the SDK, a system property overrides the environment. */
@@ -118,6 +154,11 @@ public final class Tracing implements AutoCloseable {
             }
         });
         return merged.build();
+    }
+
+    @Override
+    public void checkHealth(HealthCheck check) {
+        warning.ifPresent(check::warn);
     }
 
     public boolean isOn() {

@@ -1,17 +1,16 @@
 package dev.likewise.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -81,17 +80,29 @@ class TracingTest {
         }
     }
 
-    private static Tracing start(Map<String, String> properties) throws IOException {
+    private static <T> T with(Map<String, String> properties, Supplier<T> action) {
         properties.forEach(System::setProperty);
         try {
-            return Tracing.start(Map.of());
+            return action.get();
         } finally {
             properties.keySet().forEach(System::clearProperty);
         }
     }
 
+    private static Tracing start(Map<String, String> properties) {
+        return with(properties, () -> Tracing.start(Map.of()));
+    }
+
+    /** Returns the warning with which tracing stays off. */
+    private static String warning(Map<String, String> properties) {
+        assertThat(start(properties).isOn()).isFalse();
+        List<String> warnings = with(properties, Tracing::probe);
+        assertThat(warnings).singleElement().asString().startsWith("Traces are not exported, because ");
+        return warnings.get(0);
+    }
+
     @Test
-    void staysOffUnlessAnEndpointOrAnExporterIsNamed() throws IOException {
+    void staysOffUnlessAnEndpointOrAnExporterIsNamed() {
         for (Map<String, String> properties : List.of(
                 Map.of("otel.service.name", "shop"),
                 Map.of(ENDPOINT, ""),
@@ -102,10 +113,10 @@ class TracingTest {
     }
 
     @Test
-    void adviceForGrpcWorksAlongsideAPlatformsOtherVariables() throws IOException {
+    void adviceForGrpcWorksAlongsideAPlatformsOtherVariables() {
         String protocol = "otel.exporter.otlp.protocol";
-        assertThatThrownBy(() -> start(Map.of(ENDPOINT, COLLECTOR, protocol, "grpc")))
-                .hasMessageContaining("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=http/protobuf");
+        assertThat(warning(Map.of(ENDPOINT, COLLECTOR, protocol, "grpc")))
+                .contains("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=http/protobuf");
 
         try (Tracing tracing = start(Map.of(
                 ENDPOINT,
@@ -114,6 +125,8 @@ class TracingTest {
                 "grpc",
                 "otel.exporter.otlp.traces.protocol",
                 "http/protobuf",
+                "otel.traces.exporter",
+                "console, otlp",
                 "otel.metrics.exporter",
                 "prometheus",
                 "otel.propagators",
@@ -123,15 +136,15 @@ class TracingTest {
     }
 
     @Test
-    void invalidVariableIsReportedWithoutTheCollectorsToken() {
+    void unusableVariableOnlyWarnsAndDoesNotRevealTheCollectorsToken() {
         for (String headers : List.of("Bearer zq7", "=zq7", "Authorization=zq7%zz")) {
-            assertThatThrownBy(() -> start(Map.of(ENDPOINT, COLLECTOR, "otel.exporter.otlp.headers", headers)))
-                    .hasMessageStartingWith("OTEL_EXPORTER_OTLP_HEADERS: ")
-                    .hasMessageNotContaining("zq7")
-                    .hasNoCause();
+            assertThat(warning(Map.of(ENDPOINT, COLLECTOR, "otel.exporter.otlp.headers", headers)))
+                    .contains("OTEL_EXPORTER_OTLP_HEADERS")
+                    .doesNotContain("zq7");
         }
-        assertThatThrownBy(() -> start(Map.of(ENDPOINT, "collector:4318")))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("endpoint");
+        assertThat(warning(Map.of(ENDPOINT, "collector:4318"))).contains("endpoint");
+        assertThat(warning(Map.of("otel.traces.exporter", "zipkin"))).contains("OTEL_TRACES_EXPORTER");
+        assertThat(warning(Map.of(ENDPOINT, COLLECTOR, "otel.traces.sampler", "xray")))
+                .contains("xray");
     }
 }

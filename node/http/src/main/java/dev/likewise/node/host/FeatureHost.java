@@ -282,7 +282,8 @@ public final class FeatureHost implements Monitored, AutoCloseable {
     }
 
     private List<Monitored> components() {
-        List<Monitored> all = new ArrayList<>(List.of(services.counters(), services.budgets(), auth, services.rates()));
+        List<Monitored> all = new ArrayList<>(
+                List.of(services.counters(), services.budgets(), auth, services.rates(), services.tracing()));
         publicPort.tls().ifPresent(all::add);
         adminPort.tls().ifPresent(all::add);
         all.addAll(features);

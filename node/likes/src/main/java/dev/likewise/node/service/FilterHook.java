@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.common.ConnectionFailure;
+import dev.likewise.common.ProtectedFiles;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -135,6 +136,10 @@ public final class FilterHook implements AutoCloseable {
      * as {@code Basic dXNlcjpwYXNz}, is sent unchanged.
      */
     private static String authorization(Path file) throws IOException {
+        Optional<String> violation = ProtectedFiles.violation(file);
+        if (violation.isPresent()) {
+            throw new IOException("filter-token-file: '" + file + "' " + violation.get());
+        }
         String token = Files.isReadable(file) && Files.isRegularFile(file)
                 ? Files.readString(file).strip()
                 : "";

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.common.PrivateFiles;
 import dev.likewise.node.http.server.Role;
 import dev.likewise.replication.wire.Chain;
 import java.io.IOException;
@@ -75,6 +76,7 @@ public final class AdminCredentials {
             throw new IllegalArgumentException("name: '" + name + "' (expected: " + NAME_EXPECTED + ")");
         }
         String old = Files.exists(path) ? Files.readString(path, StandardCharsets.ISO_8859_1) : "";
+        SecretFile.requireProtected(SETTING, path);
         if (!old.isBlank()) {
             for (Credential other : new AdminCredentials(path).reload().all()) {
                 if (other.name().equals(name) && other.role() != role) {
@@ -88,11 +90,13 @@ public final class AdminCredentials {
         RANDOM.nextBytes(random);
         String token = HexFormat.of().formatHex(random);
         String start = old.isBlank() ? HEADER : old.endsWith("\n") ? "" : "\n";
+        if (!Files.exists(path)) {
+            PrivateFiles.createReadOnlyForOthers(path);
+        }
         Files.writeString(
                 path,
                 start + new Credential(name, role, digestOf(token)).line() + " # added "
                         + now.truncatedTo(ChronoUnit.SECONDS) + "\n",
-                StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
         return token;
     }
@@ -123,7 +127,7 @@ public final class AdminCredentials {
      *     mistake neither locks everyone out nor undoes a revocation or a demotion.
      */
     synchronized AdminCredentials reload() throws KeyFileException {
-        String text = new String(file.read(), StandardCharsets.ISO_8859_1);
+        String text = new String(file.readUnprotected(), StandardCharsets.ISO_8859_1);
         if (text.isEmpty()) {
             // A shell empties a file before it writes the new content.
             throw file.invalid("is empty; to revoke all tokens, leave a line with only #", null);
@@ -132,6 +136,7 @@ public final class AdminCredentials {
                 .map(line -> line.replaceFirst("#.*", "").strip().replaceAll("\\s+", " "))
                 .toList();
         try {
+            SecretFile.requireProtected(SETTING, file.path());
             byDigest = parse(lines);
             byDigest.forEach((digest, credential) -> names.put(digest, credential.name()));
             return this;

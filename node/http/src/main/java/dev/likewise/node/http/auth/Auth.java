@@ -127,6 +127,9 @@ public final class Auth implements Monitored, AutoCloseable {
             KeySet.read(settings.jwt().get());
             KeyEndpoint.tls(settings.jwt().get());
             Optional<Path> cache = settings.jwt().get().cacheFile();
+            if (cache.isPresent()) {
+                SecretFile.requireProtected("jwt-cache-file", cache.get());
+            }
             if (cache.isPresent() && !cache.equals(data.map(dir -> dir.resolve(JwtSettings.OWN_CACHE)))) {
                 ProviderKeys.requireReplaceable(cache.get());
             }

@@ -10,4 +10,9 @@ public final class KeyFileException extends IOException {
     KeyFileException(String setting, Path file, String issue, String expected, Throwable cause) {
         super(setting + ": '" + file + "' " + issue + " (expected: " + expected + ")", cause);
     }
+
+    /** @param issue includes its remedy */
+    KeyFileException(String setting, Path file, String issue) {
+        super(setting + ": '" + file + "' " + issue);
+    }
 }

@@ -12,6 +12,7 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.Base64URL;
+import dev.likewise.common.Pem;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -155,6 +156,10 @@ final class KeySet {
         SecretFile file = new SecretFile(
                 "jwt-secret-file", path, "a file with at least " + SECRET_BYTES_MIN + " bytes of secret");
         byte[] secret = file.read();
+        if (Stream.of("PUBLIC KEY", "CERTIFICATE")
+                .anyMatch(label -> !Pem.blocks(secret, label).isEmpty())) {
+            throw file.invalid("holds a public key, with which anyone could sign: use jwt-jwks-file instead", null);
+        }
         if (secret.length < SECRET_BYTES_MIN) {
             throw file.invalid("holds " + secret.length + " bytes", null);
         }

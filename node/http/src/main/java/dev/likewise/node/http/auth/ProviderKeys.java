@@ -10,6 +10,7 @@ import com.nimbusds.jose.jwk.source.RateLimitedJWKSetSource;
 import com.nimbusds.jose.proc.SecurityContext;
 import dev.likewise.common.CheckedText;
 import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.ProtectedFiles;
 import dev.likewise.common.Trees;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.telemetry.Alert;
@@ -239,6 +240,10 @@ final class ProviderKeys implements Monitored {
     /** The file names its source, so that saved keys are never used for another provider, and hide no wrong setting. */
     private void load(Path file) {
         try {
+            if (ProtectedFiles.isForeign(file)) {
+                LOG.warn("jwt-cache-file: ignoring '{}', which belongs to another user", file);
+                return;
+            }
             List<String> lines = CheckedText.read(file).orElse(List.of());
             if (lines.size() == 2 && lines.get(0).equals(endpoint.source())) {
                 install(JWKSet.parse(lines.get(1)));

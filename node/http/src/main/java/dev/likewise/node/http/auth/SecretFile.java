@@ -1,5 +1,6 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.common.ProtectedFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A file that contains a secret or keys.
@@ -22,6 +24,20 @@ record SecretFile(String setting, Path path, String expected) {
 
     /** Returns the content without trailing whitespace, because editors and {@code echo} add a newline. Blocks. */
     byte[] read() throws KeyFileException {
+        requireProtected(setting, path);
+        return readUnprotected();
+    }
+
+    /** @throws KeyFileException if every user can modify the file */
+    static void requireProtected(String setting, Path path) throws KeyFileException {
+        Optional<String> violation = ProtectedFiles.violation(path);
+        if (violation.isPresent()) {
+            throw new KeyFileException(setting, path, violation.get());
+        }
+    }
+
+    /** Like {@link #read}, whoever can modify the file. */
+    byte[] readUnprotected() throws KeyFileException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {

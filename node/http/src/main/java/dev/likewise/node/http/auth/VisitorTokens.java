@@ -136,6 +136,7 @@ public final class VisitorTokens {
 
     /** Checks that the key file is usable, or that {@link #generateKeyFile} will make it so. Writes nothing. */
     static void requireUsable(VisitorSettings settings) throws KeyFileException {
+        SecretFile.requireProtected("visitor-key-file", settings.keyFile());
         VisitorKeyFile file = new VisitorKeyFile(settings.keyFile());
         if (!settings.generatesKey() || !file.isMissingOrDamaged()) {
             readKeys(settings);

@@ -71,6 +71,26 @@ class AdminCredentialsTest {
     }
 
     @Test
+    void fileThatEveryUserCanModifyRevokesButGrantsNothing() throws IOException {
+        Files.writeString(file, ANN);
+        WatchedFiles<?> watched = new WatchedFiles<>(List.of(file), credentials::reload);
+
+        Files.setAttribute(file, "unix:mode", 0666);
+        watched.poll();
+        assertThat(watched.issue().orElseThrow()).contains("chmod o-w");
+        assertThat(credentials.find(FIRST)).isPresent();
+
+        Files.writeString(file, BOB);
+        watched.poll();
+        assertThat(credentials.all()).isEmpty();
+
+        Files.setAttribute(file, "unix:mode", 0664);
+        watched.poll();
+        assertThat(watched.issue()).isEmpty();
+        assertThat(credentials.find(SECOND)).isPresent();
+    }
+
+    @Test
     void nothingIsAddedToAnotherKindOfFile() throws IOException {
         Files.writeString(file, FIRST);
 

@@ -53,6 +53,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node, and an identity provider that rotates its keys, fails and misbehaves. */
@@ -446,6 +447,18 @@ class ProviderKeysTest {
         assertThat(like(token(new JWSHeader.Builder(JWSAlgorithm.ES256), FIRST)).status())
                 .isEqualTo(503);
         await().until(() -> alerts().contains("LikewiseNoProviderKeys"));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void cacheOfAnotherUserIsNotUsed() throws IOException {
+        start(config);
+        discovery = keys = responding(503, "");
+        Files.setAttribute(dir.resolve("us/provider-keys"), "unix:uid", 65_534);
+
+        start(config);
+
+        assertThat(like(token(FIRST)).status()).isEqualTo(503);
     }
 
     @Test

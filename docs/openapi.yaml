@@ -3890,7 +3890,7 @@ components:
       bearerFormat: JWT
       description: >-
         A JWT from your identity provider or back end, or a visitor token. `exp` is required. By default, `sub` is the
-        user id, and `scope`, `scp`, `roles` and `permissions` grant scopes, as arrays or space-separated strings.
+        user id. The claims in `jwt-scope-claim` grant scopes, or without it `scope` in a token that you sign with HS256.
     adminToken:
       type: http
       scheme: bearer

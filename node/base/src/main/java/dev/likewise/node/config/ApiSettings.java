@@ -108,6 +108,11 @@ public record ApiSettings(
             values.require(false, "jwt-issuer", "a URL that begins with https://, or with jwt-jwks-url");
         }
         jwt.providerSetting().ifPresent(name -> {
+            values.require(
+                    values.has("jwt-issuer"),
+                    name,
+                    "with jwt-issuer, because some identity providers sign the tokens of all their customers with the"
+                            + " same keys");
             String url = values.effective().get(name);
             values.require(name, () -> HttpUrl.forLibrary(url, "an https URL"));
             values.require(

@@ -102,7 +102,7 @@ public record AuthSettings(
                     pattern = "https?://[!-~&&[^@#]]{1,1000}|disabled",
                     expected = "an https URL without a password, or disabled",
                     help = "The URL of the identity provider's JWK set, if it has no discovery document. disabled turns"
-                            + " discovery off. Requires jwt-audience.")
+                            + " discovery off. A URL requires jwt-issuer and jwt-audience.")
             Optional<String> jwksUrl,
 
             @Setting(
@@ -184,11 +184,12 @@ public record AuthSettings(
             @Setting(
                     name = "jwt-scope-claim",
                     agree = VALUE,
-                    value = "scope,scp,roles,permissions",
                     pattern = ClaimSettings.PATH,
                     expected = "names like permissions or realm_access.roles",
                     help = "The claims that grant scopes, each a space-separated string or an array; dots lead"
-                            + " into nested claims. List only those that users cannot choose themselves.")
+                            + " into nested claims. List only those that users cannot choose themselves. Without it, an"
+                            + " identity provider's tokens grant no scope, and the HS256 tokens that you sign yourself"
+                            + " grant those in scope.")
             List<String> scopeClaims,
 
             @Setting(

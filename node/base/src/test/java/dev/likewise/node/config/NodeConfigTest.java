@@ -289,6 +289,10 @@ class NodeConfigTest {
                 .isThrownBy(() -> config.with("jwt-issuer", "id.example"))
                 .withMessageStartingWith("jwt-issuer: id.example (expected: a URL that begins with https://");
         assertThatIllegalArgumentException()
+                .isThrownBy(() ->
+                        config.with("jwt-jwks-url", "https://id.example/keys").with("jwt-issuer"))
+                .withMessageStartingWith("jwt-jwks-url: https://id.example/keys (expected: with jwt-issuer");
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> config.with("auth", "none"))
                 .withMessage("auth: none (expected: jwt, because jwt-audience is set)");
         assertThatIllegalArgumentException()

@@ -246,6 +246,11 @@ public final class Auth implements Monitored, AutoCloseable {
         // A process without any key files exports the metric too.
         WatchedFiles.unusable(out).is(0);
         files.forEach(file -> file.writeMetrics(out));
+        out.gauge(
+                        "likewise_signature_fallback",
+                        "1 if token signatures are verified by the JDK, which is much slower, because the native library"
+                                + " cannot be loaded.")
+                .is(slowSignatures(jwt).isPresent() ? 1 : 0);
         provider.ifPresentOrElse(keys -> keys.writeMetrics(out), () -> ProviderKeys.writeMetrics(out, false, false));
     }
 

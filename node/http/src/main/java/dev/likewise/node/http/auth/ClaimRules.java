@@ -35,6 +35,9 @@ final class ClaimRules {
     private static final List<Marker> OTHER_PURPOSES = List.of(
             new Marker("token_use", Set.of("id")), new Marker("typ", Set.of("ID", "Refresh", "Offline", "Logout")));
 
+    /** The claims with which providers name the OAuth client, which has requested the token's {@code scope}. */
+    private static final List<String> CLIENTS = List.of("azp", "client_id", "cid");
+
     private final ClaimSettings settings;
 
     /** A claim that has or contains one of some values. */
@@ -56,9 +59,10 @@ final class ClaimRules {
     /**
      * Returns the caller, including the end of the validity period. This does not check the current time.
      *
+     * @param symmetric whether the token is signed with a shared secret
      * @param needed receives the values of the settings on which the result depends
      */
-    Caller caller(JsonNode claims, List<Value> needed) throws RejectedToken {
+    Caller caller(JsonNode claims, boolean symmetric, List<Value> needed) throws RejectedToken {
         if (settings.issuer().isPresent()
                 && !settings.issuer().get().equals(claims.path("iss").textValue())) {
             throw mismatch(TokenFault.ISSUER, claims, "iss", "jwt-issuer");
@@ -87,7 +91,8 @@ final class ClaimRules {
         if (!claims.hasNonNull("exp")) {
             throw RejectedToken.of("the token has no claim exp, so it never expires");
         }
-        return new Caller(user(claims, needed), scopes(claims, needed), false, millis(claims, "exp") + LEEWAY_MILLIS);
+        return new Caller(
+                user(claims, needed), scopes(claims, symmetric, needed), false, millis(claims, "exp") + LEEWAY_MILLIS);
     }
 
     /** Returns the start of the validity period, in epoch milliseconds. */
@@ -144,9 +149,9 @@ final class ClaimRules {
      * Collects the scopes from space-separated strings (RFC 8693) and arrays of strings. Only {@code scope} has a
      * standard type. An application may use the other claims for anything, so other values in them grant nothing.
      */
-    private Set<String> scopes(JsonNode claims, List<Value> needed) throws RejectedToken {
+    private Set<String> scopes(JsonNode claims, boolean symmetric, List<Value> needed) throws RejectedToken {
         Set<String> scopes = new HashSet<>();
-        for (String name : settings.scopeClaims()) {
+        for (String name : scopeClaims(claims, symmetric)) {
             JsonNode claim = find(claims, name);
             if (!isAbsent(claim)) {
                 needed.add(new Value("jwt-scope-claim", name));
@@ -167,6 +172,13 @@ final class ClaimRules {
         }
         scopes.remove("");
         return scopes;
+    }
+
+    /** Some providers let users request any scope, so by default only the application's own tokens grant any. */
+    private List<String> scopeClaims(JsonNode claims, boolean symmetric) {
+        return settings.scopeClaims().isEmpty() && symmetric && CLIENTS.stream().noneMatch(claims::has)
+                ? List.of("scope")
+                : settings.scopeClaims();
     }
 
     /** Cognito puts the name of the API and a slash before each scope. The scopes of other APIs keep their prefix. */

@@ -137,7 +137,7 @@ final class TokenVerifier {
         JsonNode claims = claims(parts[1]);
         long fromMillis = ClaimRules.fromMillis(claims);
         List<Value> needed = new ArrayList<>();
-        Caller caller = requireValidAt(nowMillis, rules.caller(claims, needed), fromMillis);
+        Caller caller = requireValidAt(nowMillis, rules.caller(claims, isSymmetric(header), needed), fromMillis);
         byte[] signed = token.substring(0, token.lastIndexOf('.')).getBytes(StandardCharsets.US_ASCII);
         TokenKey signer = signer(header, signed, new Base64URL(parts[2]));
         record(signer.value(), needed);
@@ -162,7 +162,7 @@ final class TokenVerifier {
                 tried = true;
             }
         }
-        boolean symmetric = header.getAlgorithm().equals(JWSAlgorithm.HS256);
+        boolean symmetric = isSymmetric(header);
         if (tried) {
             // Without an id, a new key looks like a wrong signature.
             throw header.getKeyID() == null && !symmetric
@@ -175,6 +175,10 @@ final class TokenVerifier {
         String source = accounts.flatMap(JwtSettings::providerSetting).orElse("jwt-jwks-file");
         throw RejectedToken.ofUnknownKey(
                 TokenFault.KEY, "no key of " + source + " has the kid and the alg of the token", header);
+    }
+
+    private static boolean isSymmetric(JWSHeader header) {
+        return header.getAlgorithm().equals(JWSAlgorithm.HS256);
     }
 
     private VerifiedToken revocable(Caller caller, long fromMillis, String signer) {

@@ -196,16 +196,28 @@ class ProviderTokensTest {
 
     @Test
     void issuerAndAudienceSufficeForEveryProvider() throws Exception {
-        Map<String, String> defaults =
-                Map.of("jwt-user-claim", "sub", "jwt-scope-claim", "scope,scp,roles,permissions");
+        Map<String, String> defaults = Map.of("jwt-user-claim", "sub", "jwt-scope-claim", "");
 
         for (Shape shape : List.of(KEYCLOAK, AUTH0, OKTA, ENTRA, COGNITO, FIREBASE, SUPABASE)) {
             assertThat(verify(shape, defaults).user())
                     .isEqualTo(parse(shape.claims()).get("sub"));
         }
-        for (Shape shape : List.of(AUTH0, OKTA, ENTRA, FIREBASE)) {
-            assertThat(verify(shape, defaults).scopes()).contains("moderate");
+    }
+
+    @Test
+    void providersTokenGrantsNoScopeUntilItsClaimIsNamed() throws Exception {
+        Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
+        Map<String, String> unnamed = Map.of("jwt-scope-claim", "", "jwt-secret-file", secret.toString());
+        Shape sharedSecret = AUTH0.withHeader("{'alg':'HS256'}");
+
+        for (Shape shape : List.of(KEYCLOAK, AUTH0, OKTA, ENTRA, COGNITO, FIREBASE, SUPABASE, sharedSecret)) {
+            assertThat(verify(shape.with("{'scope':'openid users:act'}"), unnamed)
+                            .scopes())
+                    .as(shape.toString())
+                    .isEmpty();
         }
+        Shape ofOwnBackEnd = sharedSecret.with("{'azp':null,'scope':'users:act'}");
+        assertThat(verify(ofOwnBackEnd, unnamed).scopes()).containsExactly("users:act");
     }
 
     @Test
@@ -242,6 +254,7 @@ class ProviderTokensTest {
     private Caller verify(Shape shape, Map<String, String> overrides) throws Exception {
         Map<String, String> settings = recipe(shape.provider());
         settings.putAll(overrides);
+        settings.values().removeIf(String::isEmpty);
         NodeConfig config = NodeConfig.of("c", "eu", "eu-1", dir).with(settings);
         KeySet keys = KeySet.of("test", List.of(TestTokens.rsa().toPublicJWK(), TestTokens.EC.toPublicJWK()));
         return new TokenVerifier(config.api().auth(), () -> keys)

@@ -21,7 +21,6 @@ public final class AdminOptions {
     private static final String TOKEN_VARIABLE = "LIKEWISE_ADMIN_TOKEN_FILE";
 
     private static final int LENGTH_MIN = 16;
-    private static final int LENGTH_MAX = 1_024;
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec mixee;
@@ -88,12 +87,12 @@ public final class AdminOptions {
         return node;
     }
 
-    /** No node accepts a token of another length, and its 401 would not point to the file. */
+    /** No node accepts a shorter token, and its 401 would not point to the file. */
     private static String readToken(String option, Path file) {
         String token = TokenOption.read(option, file);
-        if (token.length() < LENGTH_MIN || token.length() > LENGTH_MAX) {
-            throw Failure.usage(option + ": " + file + " holds a token of " + token.length() + " characters (expected: "
-                    + LENGTH_MIN + " to " + LENGTH_MAX + ")");
+        if (token.length() < LENGTH_MIN) {
+            throw Failure.usage(option + ": " + file + " holds a token of " + token.length()
+                    + " characters (expected: at least " + LENGTH_MIN + ")");
         }
         return token;
     }

@@ -380,7 +380,7 @@ class BackupCommandTest {
         }
         assertThat(run(us, "--yes --name ../up").err()).contains("--name: '../up' (expected: letters");
         assertThat(run(us, "--yes --admin-token-file " + token).err())
-                .contains("holds a token of 5 characters (expected: 16 to 1024)");
+                .contains("holds a token of 5 characters (expected: at least 16)");
         assertThat(run(us, "").err())
                 .isEqualTo("likewise: nothing was backed up: confirm by typing 'yes' on a terminal, or use --yes\n");
         assertThat(CommandRun.of("backup", "--name", "monday").err()).contains("--to is missing");

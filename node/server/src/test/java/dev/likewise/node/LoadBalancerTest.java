@@ -4,6 +4,7 @@ import static dev.likewise.testkit.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.config.Limits;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.proxy.Proxy;
 import dev.likewise.testkit.LenientSettings;
@@ -78,6 +79,11 @@ class LoadBalancerTest {
             }
             assertThat(responders).containsExactlyInAnyOrder("us-1", "us-2");
             requireRejectionsPass();
+            assertThat(send(request(LIKES)
+                                    .header("Authorization", "Bearer " + "t".repeat(Limits.TOKEN_BYTES_MAX))
+                                    .header("Cookie", "c".repeat(4_096)))
+                            .statusCode())
+                    .isEqualTo(200);
 
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(nodes.get(0)::close);
             while (!stopped.isDone()) {

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,6 +32,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,12 +55,17 @@ class KeycloakTest {
                {"clientId": "other", "fullScopeAllowed": false, "publicClient": true, "directAccessGrantsEnabled": true},
                {"clientId": "web", "fullScopeAllowed": false, "publicClient": true, "directAccessGrantsEnabled": true,
                 "protocolMappers": [%1$s]},
+               {"clientId": "portal", "fullScopeAllowed": false, "publicClient": true, "directAccessGrantsEnabled": true,
+                "protocolMappers": [%1$s,
+                  {"name": "groups", "protocol": "openid-connect", "protocolMapper": "oidc-group-membership-mapper",
+                   "config": {"claim.name": "groups", "full.path": "true", "access.token.claim": "true"}}]},
                {"clientId": "backend", "fullScopeAllowed": false, "secret": "secret", "serviceAccountsEnabled": true,
                 "protocolMappers": [%1$s]}],
+             "groups": [%3$s],
              "clientScopeMappings": {"likewise": [
                {"client": "web", "roles": ["moderate"]}, {"client": "backend", "roles": ["users:act"]}]},
              "users": [
-               {"username": "ann", "email": "ann@shop.example", %2$s},
+               {"username": "ann", "email": "ann@shop.example", %2$s, "groups": [%4$s]},
                {"username": "mod", "email": "mod@shop.example", %2$s, "clientRoles": {"likewise": ["moderate"]}},
                {"username": "service-account-backend", "enabled": true, "serviceAccountClientId": "backend",
                 "clientRoles": {"likewise": ["users:act"]}}]}
@@ -66,7 +74,7 @@ class KeycloakTest {
              "config": {"included.client.audience": "likewise", "access.token.claim": "true"}}
             """, """
             "enabled": true, "firstName": "A", "lastName": "B", "credentials": [{"type": "password", "value": "secret"}]
-            """);
+            """, groups("{\"name\": \"%s\"}"), groups("\"/%s\""));
 
     @TempDir
     Path home;
@@ -78,6 +86,13 @@ class KeycloakTest {
     private final String provider = "http://" + HOST + ":" + NodeProcess.freePort(HOST);
     private ChildProcess keycloak;
     private NodeProcess node;
+
+    private static String groups(String format) {
+        return IntStream.range(0, 160)
+                .mapToObj(i -> format.formatted(
+                        "CN=Team " + i + ",OU=Security Groups,OU=Europe,OU=Departments,DC=corp,DC=shop,DC=example"))
+                .collect(Collectors.joining(","));
+    }
 
     @AfterEach
     void stop() throws InterruptedException {
@@ -94,14 +109,15 @@ class KeycloakTest {
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void usersSignInThroughRotationsAndAnOutage() throws Exception {
         startKeycloak();
-        node = new NodeProcess(home, "us")
-                .with(LenientSettings.forNode())
-                .with("--jwt-issuer=" + provider + "/realms/shop", "--jwt-audience=likewise")
-                .with("--jwt-scope-claim=resource_access.likewise.roles");
-        node.start(List.of());
-        node.awaitReady();
+        start(Map.of("jwt-scope-claim", ""));
+        awaitReadiness(200, "");
+        checkRequestedScopeGrantsNothing();
+        start(Map.of());
+        awaitReadiness(200, "");
 
         checkClaims();
+        checkManyGroups();
+        checkWrongSettings();
         String old = accessToken("web", "ann");
         assertThat(like("old", old).statusCode()).isEqualTo(201);
         rotateKeysUnderTraffic();
@@ -122,6 +138,74 @@ class KeycloakTest {
         assertThat(like("dead", beforeOutage).statusCode()).isEqualTo(201);
         assertThat(like("dead", old).statusCode()).isEqualTo(503);
         assertThat(node.output()).contains("(timed out)", "(connection refused)");
+    }
+
+    /** Starts or restarts the node with the recipe's settings, except for some changes. An empty value removes one. */
+    private void start(Map<String, String> changes) throws Exception {
+        Map<String, String> settings = new TreeMap<>(Map.of(
+                "jwt-issuer", provider + "/realms/shop",
+                "jwt-audience", "likewise",
+                "jwt-scope-claim", "resource_access.likewise.roles"));
+        settings.putAll(changes);
+        settings.values().removeIf(String::isEmpty);
+        Path file = Files.write(
+                home.resolve("auth.properties"),
+                settings.entrySet().stream().map(Object::toString).toList());
+        if (node == null) {
+            node = new NodeProcess(home, "us").with(LenientSettings.forNode()).with("--config=" + file);
+        } else {
+            node.kill();
+        }
+        node.start(List.of());
+    }
+
+    /** Any user can request an optional client scope. */
+    private void checkRequestedScopeGrantsNothing() throws Exception {
+        admin("POST", "/client-scopes", """
+                {"id": "act", "name": "users:act", "protocol": "openid-connect"}""");
+        String web = json.readTree(admin("GET", "/clients?clientId=web", ""))
+                .at("/0/id")
+                .asText();
+        admin("PUT", "/clients/" + web + "/optional-client-scopes/act", "");
+        String token = grant("shop", "grant_type=password&scope=users:act&password=secret&client_id=web&username=ann")
+                .path("access_token")
+                .asText();
+        assertThat(JWSObject.parse(token).getPayload().toJSONObject().get("scope"))
+                .asString()
+                .contains("users:act");
+
+        assertThat(call("GET", node.url() + "/v1/me/blocked?user=bob", token, "").statusCode())
+                .isEqualTo(403);
+        assertThat(like("own", token).statusCode()).isEqualTo(201);
+    }
+
+    private void checkManyGroups() throws Exception {
+        String token = accessToken("portal", "ann");
+
+        assertThat(token.length()).isGreaterThan(16 << 10);
+        assertThat(like("groups", token).statusCode()).isEqualTo(201);
+    }
+
+    /** The realm master exists too, and has valid keys. */
+    private void checkWrongSettings() throws Exception {
+        Map<Map<String, String>, String> reasons = Map.of(
+                Map.of("jwt-issuer", provider + "/realms/shpo"), "status 404",
+                Map.of("jwt-jwks-url", provider + "/realms/master/protocol/openid-connect/certs"), "jwt-jwks-url is",
+                Map.of("jwt-audience", "likewsie"), "jwt-audience is");
+        for (Map.Entry<Map<String, String>, String> wrong : reasons.entrySet()) {
+            start(wrong.getKey());
+            awaitReadiness(503, wrong.getValue());
+        }
+        start(Map.of());
+        awaitReadiness(200, "");
+    }
+
+    private void awaitReadiness(int status, String reason) {
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+            HttpResponse<String> readiness = call("GET", node.adminUrl() + "/readyz", "", "");
+            assertThat(readiness.statusCode()).isEqualTo(status);
+            assertThat(readiness.body()).contains(reason);
+        });
     }
 
     private void checkClaims() throws Exception {
@@ -203,7 +287,7 @@ class KeycloakTest {
     private void restartNode() throws InterruptedException {
         node.kill();
         node.start(List.of());
-        node.awaitReady();
+        awaitReadiness(200, "");
     }
 
     /** Keycloak writes into its installation, so it runs from a copy. */

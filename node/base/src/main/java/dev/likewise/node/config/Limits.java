@@ -28,8 +28,11 @@ public record Limits(
     /** A longer request line gets 414. */
     public static final int REQUEST_LINE_BYTES_MAX = 16 << 10;
 
+    /** A longer bearer token gets 401. This is enough for the ids of about 450 groups. */
+    public static final int TOKEN_BYTES_MAX = 24 << 10;
+
     /** The total size of a request's headers; more gets 431. */
-    public static final int HEADER_BYTES_MAX = 16 << 10;
+    public static final int HEADER_BYTES_MAX = TOKEN_BYTES_MAX + (8 << 10);
 
     /** Pending requests on an HTTP/2 connection; further ones get REFUSED_STREAM. */
     public static final int HTTP2_STREAMS_MAX = 128;

@@ -1,6 +1,7 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.config.Limits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,8 +14,8 @@ import java.util.regex.Pattern;
  * skips a command that exceeds a limit, so that the connection remains usable.
  */
 final class CommandParser {
-    /** The maximum length of a word, and also of an inline command. */
-    private static final int WORD_BYTES_MAX = 16 << 10;
+    /** The maximum length of a word, and also of an inline command. The longest token is a word. */
+    private static final int WORD_BYTES_MAX = Limits.TOKEN_BYTES_MAX;
 
     private static final int DIGITS_MAX = 9;
     private static final int TYPICAL_WORD_COUNT = 3;
@@ -28,7 +29,7 @@ final class CommandParser {
         /** Enough for a verb, a post and 10,000 users. */
         AUTHENTICATED(10_002, 2 << 20, ": split it"),
         /** Enough for {@code HELLO} with all its options and the longest token. */
-        UNAUTHENTICATED(10, 9 << 10, " before authentication: send AUTH first");
+        UNAUTHENTICATED(10, WORD_BYTES_MAX + (1 << 10), " before authentication: send AUTH first");
 
         private final int words;
         private final int bytes;
@@ -161,7 +162,7 @@ final class CommandParser {
         if (words == null) {
             return null;
         }
-        if (length > WORD_BYTES_MAX && limit.bytes > WORD_BYTES_MAX) {
+        if (length > WORD_BYTES_MAX) {
             return RedisError.tooLarge("an argument may have at most " + WORD_BYTES_MAX + " bytes");
         }
         return length > limit.bytes - commandBytes ? limit.exceeded(limit.bytes, "bytes") : null;
@@ -224,9 +225,8 @@ final class CommandParser {
         while (arrived < input.remaining() && input.get(input.position() + arrived) != '\n') {
             arrived++;
         }
-        int max = Math.min(WORD_BYTES_MAX, limit.bytes);
-        if (arrived > max - (partial == null ? 0 : partial.length())) {
-            throw RedisError.protocol("too big inline request (the limit is " + max + " bytes)");
+        if (arrived > WORD_BYTES_MAX - (partial == null ? 0 : partial.length())) {
+            throw RedisError.protocol("too big inline request (the limit is " + WORD_BYTES_MAX + " bytes)");
         }
         if (arrived == input.remaining()) {
             bufferPartial(input, arrived);

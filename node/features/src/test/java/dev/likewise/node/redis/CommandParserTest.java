@@ -41,16 +41,16 @@ class CommandParserTest {
 
     @Test
     void commandBeyondALimitIsSkippedWithAnErrorThatNamesIt() {
-        String longest = "$16384|" + "x".repeat(16_384) + "|";
-        assertThat(parse("*128|" + longest.repeat(128) + "*10002|" + "$1|x|".repeat(10_002), 4_096))
+        String large = "$16384|" + "x".repeat(16_384) + "|";
+        assertThat(parse("*128|" + large.repeat(128) + "*10002|" + "$1|x|".repeat(10_002), 4_096))
                 .extracting(List::size)
                 .containsExactly(128, 10_002);
         Map.of(
                         "*10003|" + "$1|x|".repeat(10_003),
                         "TOOLARGE a command may have at most 10002 arguments: split it",
-                        "*2|$16385|" + "x".repeat(16_385) + "|$1|y|",
-                        "TOOLARGE an argument may have at most 16384 bytes",
-                        "*130|" + longest.repeat(130),
+                        "*2|$24577|" + "x".repeat(24_577) + "|$1|y|",
+                        "TOOLARGE an argument may have at most 24576 bytes",
+                        "*130|" + large.repeat(130),
                         "TOOLARGE a command may have at most 2097152 bytes: split it")
                 .forEach((text, error) ->
                         assertThat(parse(text + "PING|", 4_096)).containsExactly(List.of(error), List.of("PING")));
@@ -61,8 +61,8 @@ class CommandParserTest {
         for (String text : List.of("*" + "0".repeat(20), "*1|$1|xy|", "*|", "*1\r1|")) {
             assertThatThrownBy(() -> parse(text, 4_096)).hasMessageStartingWith("ERR Protocol error");
         }
-        assertThatThrownBy(() -> parse("x".repeat(16_385), 4_096))
-                .hasMessage("ERR Protocol error: too big inline request (the limit is 16384 bytes)");
+        assertThatThrownBy(() -> parse("x".repeat(24_577), 4_096))
+                .hasMessage("ERR Protocol error: too big inline request (the limit is 24576 bytes)");
     }
 
     @Test

@@ -13,7 +13,7 @@ public final class PortBudgets {
     /** How much of a scarce budget's unused capacity one address may hold. */
     private static final int ADDRESS_SHARE_PERCENT = 25;
 
-    /** A request that waits for its token may hold 32 KiB, even after its client has left. */
+    /** A request that waits for its token may hold 48 KiB, even after its client has left. */
     private static final long WAITING_TOKENS_MAX = MemoryShares.HEAP / (512 << 10);
 
     /** About 50 ms of work with ES256. */

@@ -320,7 +320,7 @@ public class RedisPortTest {
     void unauthenticatedClientHoldsAFewKilobytes() throws IOException {
         RedisSocket client = start(TestNodes.withTokens());
         client.send("*10|" + (ECHOED + "|").repeat(9) + ECHOED + "|*11" + "|$1|x".repeat(11))
-                .expect("-NOAUTH a command may have at most 9216 bytes before authentication: send AUTH first")
+                .expect("-NOAUTH a command may have at most 25600 bytes before authentication: send AUTH first")
                 .expect("-NOAUTH a command may have at most 10 arguments before authentication: send AUTH first");
         client.send("*3|$4|AUTH|$9000|" + "x".repeat(9_000));
         await(() -> budget(BODY_BYTES).used() == 8 << 10);

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.BufferedInputStream;
@@ -19,6 +20,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -220,7 +222,17 @@ public final class Http2Client implements AutoCloseable {
     /** Sends arbitrary header fields in one frame. */
     public int headers(Http2Headers fields, int flags) {
         int stream = nextStream();
-        frame(HEADERS, flags | END_HEADERS, stream, block(stream, fields));
+        byte[] block = block(stream, fields);
+        int from = 0;
+        do {
+            int to = Math.min(block.length, from + Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+            frame(
+                    from == 0 ? HEADERS : CONTINUATION,
+                    (from == 0 ? flags : 0) | (to == block.length ? END_HEADERS : 0),
+                    stream,
+                    Arrays.copyOfRange(block, from, to));
+            from = to;
+        } while (from < block.length);
         return stream;
     }
 

@@ -8,6 +8,7 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
+import dev.likewise.node.config.Limits;
 import dev.likewise.node.http.auth.TokenCache.TokenDigest;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters;
@@ -45,9 +46,6 @@ public final class BearerCredentials implements Credentials {
 
     private static final String KEYS_UNAVAILABLE = "the token's key is unknown, and the identity provider's keys cannot"
             + " be fetched (jwt-issuer, jwt-jwks-url); retry later or use another node";
-
-    /** Longer tokens are rejected without being parsed. */
-    private static final int CHARACTERS_MAX = 8 << 10;
 
     private final HttpCounters counters;
     private final AuditLog log;
@@ -272,8 +270,9 @@ public final class BearerCredentials implements Credentials {
 
     /** @throws ServiceException 401 if the token is too long */
     private static String checkLength(String token) {
-        if (token.length() > CHARACTERS_MAX) {
-            throw invalid("the token is longer than " + CHARACTERS_MAX + " characters");
+        if (token.length() > Limits.TOKEN_BYTES_MAX) {
+            throw invalid("the token is longer than " + Limits.TOKEN_BYTES_MAX
+                    + " characters; issue it with fewer groups or roles");
         }
         return token;
     }

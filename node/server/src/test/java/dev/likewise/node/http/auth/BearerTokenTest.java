@@ -195,8 +195,8 @@ public class BearerTokenTest {
     @Test
     void oversizedTokenIsRejected() {
         assertRejected(
-                running.get(COUNT, "Authorization", "Bearer " + "a".repeat(8_193)),
-                "the token is longer than 8192 characters");
+                running.get(COUNT, "Authorization", "Bearer " + "a".repeat(24_577)),
+                "the token is longer than 24576 characters; issue it with fewer groups or roles");
         assertThat(running.get(COUNT, bearer("u1", "s".repeat(5_000))).statusCode())
                 .isEqualTo(200);
     }

@@ -116,7 +116,7 @@ public class Http2Test {
     void oversizedRequestFailsOnlyItsStream() {
         try (Http2Client client = running.http2()) {
             int path = client.request("GET", "/" + "a".repeat(17_000));
-            int header = client.request("GET", "/v1/ping", "x", "a".repeat(17_000));
+            int header = client.request("GET", "/v1/ping", "x", "a".repeat(17_000), "y", "a".repeat(17_000));
             assertThat(client.response(path).status()).isEqualTo(414);
             assertThat(client.response(header).status()).isEqualTo(431);
 

@@ -74,9 +74,17 @@ final class Handshake {
                         && caller.whyInvalid(services.clock().millis()).isEmpty());
     }
 
-    void requireAuthenticated() {
+    /** Writes a refusal to the audit log, and returns its error. May be called from any thread. */
+    RedisError refuse(Caller who, Command.Verb verb, String error) {
+        services.credentials().recordRefusal(connection.chargedTo(), who, verb.label(), error);
+        return new RedisError(error);
+    }
+
+    void requireAuthenticated(Command.Verb verb) {
         if (!isAuthenticated()) {
-            throw new RedisError(
+            throw refuse(
+                    caller,
+                    verb,
                     "NOAUTH " + caller.whyInvalid(services.clock().millis()).orElse("Authentication required."));
         }
     }
@@ -105,7 +113,7 @@ final class Handshake {
                 budget.authenticated();
                 connection.resume(reply.get());
             } else {
-                connection.resume(new RedisError("WRONGPASS the token lacks the scope " + SCOPE));
+                connection.resume(refuse(found, Command.Verb.AUTH, "WRONGPASS the token lacks the scope " + SCOPE));
             }
         }));
     }
@@ -134,7 +142,7 @@ final class Handshake {
         }
         String newName = given;
         if (token == null) {
-            requireAuthenticated();
+            requireAuthenticated(command.verb());
             replies.add(helloReply((int) version, newName));
         } else {
             authenticate(token, () -> helloReply((int) version, newName));

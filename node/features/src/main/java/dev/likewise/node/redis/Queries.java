@@ -3,7 +3,6 @@ package dev.likewise.node.redis;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Writes;
-import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Relations;
 import dev.likewise.node.service.SharedServices;
@@ -51,28 +50,28 @@ final class Queries {
     }
 
     /** Returns the reply to a command, which may be an error. This is a read in the sense of {@link RegisterReader#run}. */
-    Object reply(Command command, Caller caller, RegisterReader reader) {
+    Object reply(Command command, Handshake session, RegisterReader reader) {
         try {
             return switch (command.verb()) {
-                case SISMEMBER -> liked(command, caller, reader).get(0);
-                case SMISMEMBER -> liked(command, caller, reader);
-                case SCARD -> count(subject(command, 1, caller), reader).orElseThrow(Queries::hidden);
-                case GET -> countText(subject(command, 1, caller), reader);
+                case SISMEMBER -> liked(command, session, reader).get(0);
+                case SMISMEMBER -> liked(command, session, reader);
+                case SCARD -> count(subject(command, 1, session), reader).orElseThrow(Queries::hidden);
+                case GET -> countText(subject(command, 1, session), reader);
                 case MGET ->
-                    prefetched(command, caller, reader).stream()
+                    prefetched(command, session, reader).stream()
                             .map(subject -> reader.ifAvailable(() -> count(subject, reader))
                                     .flatMap(count -> count)
                                     .map(Object::toString)
                                     .orElse(null))
                             .toList();
                 case EXISTS ->
-                    prefetched(command, caller, reader).stream()
+                    prefetched(command, session, reader).stream()
                             .filter(subject -> exists(subject, reader))
                             .count();
-                case TYPE -> exists(subject(command, 1, caller), reader) ? Replies.Status.SET : Replies.Status.NONE;
-                case SMEMBERS, SINTER -> intersection(command, caller, reader);
-                case SRANDMEMBER -> randomMembers(command, caller, reader);
-                case SSCAN -> scan(command, caller, reader);
+                case TYPE -> exists(subject(command, 1, session), reader) ? Replies.Status.SET : Replies.Status.NONE;
+                case SMEMBERS, SINTER -> intersection(command, session, reader);
+                case SRANDMEMBER -> randomMembers(command, session, reader);
+                case SSCAN -> scan(command, session, reader);
                 default -> throw new IllegalStateException("invariant broken: not a query: " + command.verb());
             };
         } catch (RedisError e) {
@@ -81,7 +80,7 @@ final class Queries {
     }
 
     /** Parses a key, and checks that the caller may read what the command reveals of it. */
-    Subject subject(Command command, int index, Caller caller) {
+    Subject subject(Command command, int index, Handshake session) {
         Subject subject = command.subject(index, relations);
         View view = switch (command.verb()) {
             case SCARD, GET, MGET, EXISTS, TYPE -> View.USER_COUNT;
@@ -90,15 +89,15 @@ final class Queries {
         };
         // The scope of this port is the one that writes likes, which includes learning whether a write changed one.
         if (!(command.isWrite() && subject.isLikesOfPost())) {
-            visibility.missingScope(caller, subject.relation(), view).ifPresent(scope -> {
-                throw new RedisError("NOPERM the token lacks the scope " + scope);
+            visibility.missingScope(session.caller(), subject.relation(), view).ifPresent(scope -> {
+                throw session.refuse(session.caller(), command.verb(), "NOPERM the token lacks the scope " + scope);
             });
         }
         return subject;
     }
 
-    private List<Integer> liked(Command command, Caller caller, RegisterReader reader) {
-        List<RegisterKey> keys = command.registerKeys(subject(command, 1, caller));
+    private List<Integer> liked(Command command, Handshake session, RegisterReader reader) {
+        List<RegisterKey> keys = command.registerKeys(subject(command, 1, session));
         if (!keys.stream().allMatch(writes.range()::contains)) {
             throw RedisError.misdirected();
         }
@@ -116,15 +115,15 @@ final class Queries {
     }
 
     /** Returns the arguments of a command whose arguments are all keys. */
-    private List<Subject> subjects(Command command, Caller caller) {
+    private List<Subject> subjects(Command command, Handshake session) {
         return IntStream.range(1, command.size())
-                .mapToObj(index -> subject(command, index, caller))
+                .mapToObj(index -> subject(command, index, session))
                 .toList();
     }
 
     /** Like {@link #subjects}, but also lets a gateway fetch their counts in one batch. */
-    private List<Subject> prefetched(Command command, Caller caller, RegisterReader reader) {
-        List<Subject> subjects = subjects(command, caller);
+    private List<Subject> prefetched(Command command, Handshake session, RegisterReader reader) {
+        List<Subject> subjects = subjects(command, session);
         reader.prefetch(subjects);
         return subjects;
     }
@@ -151,10 +150,10 @@ final class Queries {
         return found.stream().map(PresentElement::element).toList();
     }
 
-    private Set<String> intersection(Command command, Caller caller, RegisterReader reader) {
+    private Set<String> intersection(Command command, Handshake session, RegisterReader reader) {
         Set<String> common = null;
         int remaining = FULL_READ_LIKERS_MAX;
-        for (Subject subject : subjects(command, caller)) {
+        for (Subject subject : subjects(command, session)) {
             Set<String> likers = allLikers(subject, remaining, reader);
             remaining -= likers.size();
             if (common != null) {
@@ -186,7 +185,7 @@ final class Queries {
         }
     }
 
-    private Object randomMembers(Command command, Caller caller, RegisterReader reader) {
+    private Object randomMembers(Command command, Handshake session, RegisterReader reader) {
         if (command.size() > 3) {
             throw RedisError.syntax();
         }
@@ -194,7 +193,7 @@ final class Queries {
         if (count < -LIKERS_MAX || count > LIKERS_MAX) {
             throw new RedisError("ERR value is out of range, must be between " + -LIKERS_MAX + " and " + LIKERS_MAX);
         }
-        List<String> likers = likers(new Position(subject(command, 1, caller), ""), LIKERS_MAX, reader);
+        List<String> likers = likers(new Position(subject(command, 1, session), ""), LIKERS_MAX, reader);
         if (likers.isEmpty()) {
             return command.size() == 3 ? likers : null;
         }
@@ -205,8 +204,8 @@ final class Queries {
         return command.size() == 3 ? sample : sample.get(0);
     }
 
-    private List<Object> scan(Command command, Caller caller, RegisterReader reader) {
-        Position from = position(subject(command, 1, caller), command.integer(2, INVALID_CURSOR));
+    private List<Object> scan(Command command, Handshake session, RegisterReader reader) {
+        Position from = position(subject(command, 1, session), command.integer(2, INVALID_CURSOR));
         int size = PAGE_DEFAULT;
         Glob pattern = new Glob("*");
         for (int i = 3; i < command.size(); i += 2) {

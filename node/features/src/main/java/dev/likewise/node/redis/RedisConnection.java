@@ -8,7 +8,6 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.Limits.Timeouts;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.redis.Command.Verb;
 import dev.likewise.node.redis.CommandParser.Limit;
 import dev.likewise.node.service.RegisterReader;
@@ -305,7 +304,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         try {
             Verb verb = command.verb();
             if (!admitted && !WITHOUT_TOKEN.contains(verb)) {
-                handshake.requireAuthenticated();
+                handshake.requireAuthenticated(verb);
             }
             if (isInSubscribedMode() && verb.kind != Command.Kind.SUBSCRIPTION && !WHILE_SUBSCRIBED.contains(verb)) {
                 throw new RedisError("ERR Can't execute '" + verb.label()
@@ -420,8 +419,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
     private void query(Command command) {
         requireInitialSync();
         awaitingBytes = command.bytesInMemory();
-        Caller caller = handshake.caller();
-        Consumer<RegisterReader> read = reader -> resume(server.queries.reply(command, caller, reader));
+        Consumer<RegisterReader> read = reader -> resume(server.queries.reply(command, handshake, reader));
         if (command.size() > LOOP_WORDS_MAX) {
             await(() -> services.pool().run(this, () -> read.accept(server.shared.reader())));
         } else {

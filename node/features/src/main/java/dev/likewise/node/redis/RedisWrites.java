@@ -91,7 +91,7 @@ final class RedisWrites {
 
     /** @throws RedisError if an id is invalid, or if the write or its reply is not allowed */
     List<RegisterKey> checkedKeys(Command command) {
-        List<RegisterKey> keys = command.registerKeys(queries.subject(command, 1, handshake.caller()));
+        List<RegisterKey> keys = command.registerKeys(queries.subject(command, 1, handshake));
         try {
             if (command.is(Verb.SADD)) {
                 keys.forEach(Admission::requireAnotherUser);

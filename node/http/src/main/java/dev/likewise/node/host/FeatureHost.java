@@ -160,7 +160,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                         new Router(Stream.concat(routes(Feature::routes), routes(Feature::gatewayRoutes))
                                 .map(auth::onPublicPort)
                                 .toList()),
-                        rates.gate(auth.credentials()::isKnownBackEnd).and(browserGate(settings, services.cors())),
+                        rates.gate(auth.credentials()::isKnownBackEnd).and(publicGate(settings, services.cors())),
                         rates.users(
                                 settings.auth().privateReads()
                                         ? auth.credentials().rejectingAnonymous()
@@ -238,10 +238,10 @@ public final class FeatureHost implements Monitored, AutoCloseable {
         }
     }
 
-    /** Token authentication needs no such gate, because browsers never add tokens to cross-site requests. */
-    private static Gate browserGate(ApiSettings settings, Cors cors) {
+    /** Token authentication needs no gate against browsers, because they never add tokens to cross-site requests. */
+    private Gate publicGate(ApiSettings settings, Cors cors) {
         return settings.auth().needsTokens()
-                ? Gate.OPEN
+                ? auth.publicGate()
                 : BrowserGates.ofPublicPort(
                         settings.ports().http(), cors, settings.ports().insecure());
     }

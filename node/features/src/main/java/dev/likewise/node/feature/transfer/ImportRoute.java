@@ -10,6 +10,7 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.config.FeatureName;
+import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.transfer.DumpLine.ImportOutcome;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.http.server.Query;
@@ -56,6 +57,10 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
         request.audit(Map.of("bytes", body.length, DRY_RUN, dryRun));
         shared.services().pool().runBulk(responder, () -> {
             List<DumpLine> lines = decode(body);
+            List<String> proofs = proofsOfErasures(lines);
+            if (!proofs.isEmpty()) {
+                request.audit(Map.of("bytes", body.length, DRY_RUN, dryRun, "proofs", proofs));
+            }
             requireDeclared(lines);
             requireOwnCell(lines);
             Importer importer = new Importer(
@@ -70,12 +75,22 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
                 return shared.followers().mayAdd(key);
             });
             if (!dryRun) {
+                request.auditNow();
                 write(importer);
             }
             List<String> labels =
                     importer.outcomes().stream().map(ImportOutcome::label).toList();
             responder.respond(Response.json(Map.of("outcomes", labels)));
         });
+    }
+
+    /** The audit log outlives the data, so it names the targets of erasures only by their proofs. */
+    private static List<String> proofsOfErasures(List<DumpLine> lines) {
+        return lines.stream()
+                .filter(DumpLine::startsErasure)
+                .flatMap(line -> Erasure.namedBy(line.key()).stream())
+                .map(Erasure::proof)
+                .toList();
     }
 
     /** Rejects lines that no route could read afterward, such as those with a misspelled relation. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -50,6 +51,8 @@ public final class AuditLog {
     private final Repeats onPublicPort = new Repeats(REJECTED, KINDS_MAX, true);
     private final Repeats unknown = new Repeats(REJECTED, KINDS_MAX, true);
     private final Repeats malformed = new Repeats("completed", 5 * KINDS_MAX, true);
+    private final Refusals ofStrangers = new Refusals(KINDS_MAX);
+    private final Refusals ofUsers = new Refusals(5 * KINDS_MAX);
     private final Map<String, Repeats> byCredential = new ConcurrentHashMap<>();
 
     /** @param clients returns the address of a request's client, which may be behind a proxy */
@@ -60,6 +63,7 @@ public final class AuditLog {
     /** Runs a route and records the result. A change that does not complete at once is also recorded at its start. */
     public void record(Route route, Request request, Responder responder) {
         Action action = new Action(request, responder);
+        request.setAuditWriter(action::recordStart);
         action.guard(() -> route.handle(request, action));
         action.recordStart();
     }
@@ -83,6 +87,35 @@ public final class AuditLog {
         return problem;
     }
 
+    /**
+     * Records a privileged call that the public port has refused.
+     *
+     * @param why the fields that say why
+     */
+    void refused(Request request, Map<String, Object> why) {
+        Map<String, Object> call = who(request, request.caller());
+        if (request.caller().user() == null) {
+            call.put("token", request.headers().contains(HttpHeaderNames.AUTHORIZATION) ? "invalid" : "missing");
+        }
+        call.put("method", request.method().name());
+        call.put("path", request.template());
+        refusalsOf(request.caller()).write(call, why, request.context());
+    }
+
+    /** Records a command that the Redis port has refused. */
+    void refused(Client client, Caller caller, String command, String reason) {
+        Map<String, Object> call = new LinkedHashMap<>();
+        call.put(caller.user() == null ? "token" : "user", caller.user() == null ? "missing" : caller.user());
+        call.put("client", client.toString());
+        call.put("command", command);
+        refusalsOf(caller).write(call, Map.of("reason", reason), RequestContext.NONE);
+    }
+
+    /** Anybody can become a visitor. */
+    private Refusals refusalsOf(Caller caller) {
+        return caller.user() == null || VisitorTokens.isVisitor(caller.user()) ? ofStrangers : ofUsers;
+    }
+
     /** Records a signed token that is not valid. */
     void rejected(Client client, String reason) {
         onPublicPort.write(Map.of("client", client.toString()), Map.of("reason", reason), RequestContext.NONE);
@@ -101,6 +134,7 @@ public final class AuditLog {
     /** Writes the numbers of the repetitions since the last call. */
     void flush() {
         List.of(reads, onPublicPort, unknown, malformed).forEach(Repeats::flush);
+        List.of(ofStrangers, ofUsers).forEach(Refusals::flush);
         byCredential.values().forEach(Repeats::flush);
     }
 
@@ -137,6 +171,7 @@ public final class AuditLog {
         private final Request request;
         private final Responder delegate;
         private boolean started;
+        private Object startedWith;
         private boolean completed;
 
         Action(Request request, Responder delegate) {
@@ -151,8 +186,10 @@ public final class AuditLog {
 
         /** A crash would otherwise leave no trace of a change that has already taken effect. */
         synchronized void recordStart() {
-            if (!completed && request.hasEffects()) {
+            Object details = request.auditDetails();
+            if (!completed && request.hasEffects() && !(started && Objects.equals(details, startedWith))) {
                 started = true;
+                startedWith = details;
                 write("started", fields(request.path()), Map.of(), request.context());
             }
         }
@@ -194,6 +231,34 @@ public final class AuditLog {
         }
     }
 
+    /**
+     * The refused calls of one class of callers. The first kinds have an entry for each route. Later ones have one for
+     * each user, or else each client, so that a caller who tries every route hides nobody.
+     */
+    private static final class Refusals {
+        private final Repeats byRoute;
+        private final Repeats byCaller;
+
+        Refusals(int kindsMax) {
+            byRoute = new Repeats(REJECTED, kindsMax, true);
+            byCaller = new Repeats(REJECTED, kindsMax, true);
+        }
+
+        void write(Map<String, Object> call, Map<String, Object> why, RequestContext context) {
+            if (!byRoute.writeIfRoom(call, why, context)) {
+                Map<String, Object> rest = new LinkedHashMap<>(call);
+                rest.putAll(why);
+                String field = call.containsKey("user") ? "user" : "client";
+                byCaller.write(Map.of(field, Objects.toString(rest.remove(field), "")), rest, context);
+            }
+        }
+
+        void flush() {
+            byRoute.flush();
+            byCaller.flush();
+        }
+    }
+
     /** The entries of one class, counted by kind. */
     private static final class Repeats {
         private final String event;
@@ -211,16 +276,27 @@ public final class AuditLog {
 
         /** @param rest the fields that may differ between the entries of a kind */
         synchronized void write(Map<String, Object> kind, Map<String, Object> rest, RequestContext context) {
-            if (repeats.computeIfPresent(kind, (same, count) -> count + 1) != null) {
+            if (writeIfRoom(kind, rest, context)) {
                 return;
             }
-            if (repeats.size() < kindsMax) {
-                repeats.put(kind, 0L);
-            } else if (omitsOthers) {
+            if (omitsOthers) {
                 omitted++;
-                return;
+            } else {
+                AuditLog.write(event, kind, rest, context);
             }
+        }
+
+        /** Writes or counts an entry. Returns false if it is of a new kind, and there are too many. */
+        synchronized boolean writeIfRoom(Map<String, Object> kind, Map<String, Object> rest, RequestContext context) {
+            if (repeats.computeIfPresent(kind, (same, count) -> count + 1) != null) {
+                return true;
+            }
+            if (repeats.size() == kindsMax) {
+                return false;
+            }
+            repeats.put(kind, 0L);
             AuditLog.write(event, kind, rest, context);
+            return true;
         }
 
         synchronized void flush() {

@@ -8,6 +8,7 @@ import dev.likewise.node.config.AuthSettings.VisitorSettings;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.security.WatchedFiles;
@@ -26,6 +27,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -196,6 +198,21 @@ public final class Auth implements Monitored, AutoCloseable {
     /** Returns the gate of the admin port; empty if that port has no credentials. */
     public Optional<Gate> adminGate() {
         return admin.map(Gate.class::cast);
+    }
+
+    /** Returns a gate for the public port that admits every request, and records the refusals of routes with roles. */
+    public Gate publicGate() {
+        return new Gate() {
+            @Override
+            public void check(Request request) {}
+
+            @Override
+            public void refused(Request request, int status) {
+                if (!request.spec().roles().isEmpty()) {
+                    log.refused(request, Map.of("status", status));
+                }
+            }
+        };
     }
 
     /** Returns the authenticator for requests that the admin port's gate has admitted. */

@@ -95,9 +95,24 @@ public final class BearerCredentials implements Credentials {
             return bearer.onBehalfOf(named);
         }
         if (!named.equals(bearer.user())) {
-            throw insufficientScope(Caller.ACT_SCOPE);
+            request.setCaller(bearer);
+            throw lacksScope(request, Caller.ACT_SCOPE);
         }
         return bearer;
+    }
+
+    @Override
+    public ServiceException lacksScope(Request request, String scope) {
+        // The port itself records every refusal of a route that has roles.
+        if (request.spec().roles().isEmpty()) {
+            log.refused(request, Map.of("reason", "the scope " + scope + " is required"));
+        }
+        return Credentials.super.lacksScope(request, scope);
+    }
+
+    @Override
+    public void recordRefusal(Client client, Caller caller, String command, String reason) {
+        log.refused(client, caller, command, reason);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.likewise.node.http.auth;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Dispatcher.Authenticator;
 import dev.likewise.node.http.server.HttpException;
@@ -103,7 +104,15 @@ public interface Credentials extends Authenticator {
      */
     default void requireScope(Request request, String scope) {
         if (!request.caller().has(scope)) {
-            throw request.caller().user() == null ? missing() : BearerCredentials.insufficientScope(scope);
+            throw lacksScope(request, scope);
         }
     }
+
+    /** Returns the error for a caller without a scope. */
+    default ServiceException lacksScope(Request request, String scope) {
+        return request.caller().user() == null ? missing() : BearerCredentials.insufficientScope(scope);
+    }
+
+    /** Writes a command that the Redis port has refused to the audit log. */
+    default void recordRefusal(Client client, Caller caller, String command, String reason) {}
 }

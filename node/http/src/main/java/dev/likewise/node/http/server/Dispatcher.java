@@ -48,6 +48,9 @@ public final class Dispatcher {
         /** @throws ServiceException to reject a request that has a route */
         void check(Request request);
 
+        /** Called when a request that has a route gets the status 401 or 403, whoever has refused it. */
+        default void refused(Request request, int status) {}
+
         /** Returns a gate that checks this gate first and then the other. */
         default Gate and(Gate other) {
             Gate first = this;
@@ -62,6 +65,12 @@ public final class Dispatcher {
                 public void check(Request request) {
                     first.check(request);
                     other.check(request);
+                }
+
+                @Override
+                public void refused(Request request, int status) {
+                    first.refused(request, status);
+                    other.refused(request, status);
                 }
             };
         }
@@ -307,6 +316,10 @@ public final class Dispatcher {
         } else {
             long nanos = System.nanoTime() - request.begun();
             observer.responded(request.resource().template(), request.method(), response.status(), nanos);
+            int status = response.status().code();
+            if (status == 401 || status == 403) {
+                gate.refused(request, status);
+            }
         }
         if (response.shed() != null) {
             observer.shed(response.shed());

@@ -51,7 +51,8 @@ public final class Request {
     private Caller caller = Caller.ANONYMOUS;
     private String signedInAs;
     private byte[] body = NO_BODY;
-    private Object auditDetails;
+    private volatile Object auditDetails;
+    private volatile Runnable auditWriter = () -> {};
     private boolean forwarded;
     private boolean hidesCounts;
     private long begun = System.nanoTime();
@@ -104,7 +105,8 @@ public final class Request {
     }
 
     /**
-     * Adds what the path does not show to the request's entries in the audit log. Call it before the route returns.
+     * Adds what the path does not show to the request's entries in the audit log. After the route has returned, follow it
+     * with {@link #auditNow}.
      *
      * @param details a small record or map, without tokens, user ids or the text of comments
      * @return the argument
@@ -112,6 +114,16 @@ public final class Request {
     public <T> T audit(T details) {
         auditDetails = details;
         return details;
+    }
+
+    /** Writes the details that a change has learned late, before it takes effect. */
+    public void auditNow() {
+        auditWriter.run();
+    }
+
+    /** Sets what {@link #auditNow} runs. */
+    public void setAuditWriter(Runnable writer) {
+        auditWriter = writer;
     }
 
     /** The argument of {@link #audit}, or {@code null}. */

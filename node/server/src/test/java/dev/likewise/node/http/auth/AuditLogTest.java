@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.feature.erasure.Erasure;
+import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.http.server.Role;
+import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.testing.RawClient;
 import dev.likewise.node.testing.RawClient.ReceivedResponse;
@@ -15,6 +18,7 @@ import dev.likewise.node.testing.TestJson;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests roles and the audit log on a real node behind a real gateway, which share one credentials file. */
 @Slow
@@ -50,12 +56,15 @@ class AuditLogTest {
                         "a",
                         config -> config.with("jwt-secret-file", secret)
                                 .with("trusted-proxies", "127.0.0.1")
+                                .with("redis", "127.0.0.1:0")
+                                .with("relation", "saves")
                                 .with("admin-credentials-file", file.toString()),
                         "us")
                 .get("us");
         gateway = cells.gateway(cells.config("us")
                 .with("jwt-secret-file", secret)
                 .with("admin-credentials-file", file.toString())
+                .with("relation", "saves")
                 .with("cell-token-file", token.toString()));
     }
 
@@ -69,7 +78,7 @@ class AuditLogTest {
             InetSocketAddress port, String token, String line, String body, String... more) {
         try (RawClient client = new RawClient(port)) {
             Stream<String> headers = Stream.of(
-                    "Authorization: Bearer " + token,
+                    token.isEmpty() ? "Accept: */*" : "Authorization: Bearer " + token,
                     "Content-Type: application/json",
                     "Content-Length: " + body.length());
             String[] words = line.split(" ", 2);
@@ -112,6 +121,89 @@ class AuditLogTest {
                 .extracting(line -> line.split(" ", -1)[2])
                 .containsExactly("started", "completed");
         log.assertContainsNoneOf("somebody", token);
+    }
+
+    @Test
+    void anImportedErasureIsRecordedByItsProofBeforeItIsWritten() throws IOException {
+        String token = credential("alice", Role.ADMIN);
+        byte[] lines = DumpLine.encode(List.of(
+                new DumpLine("", "somebody", 1, DumpLine.NO_BASE, "erase_user"),
+                new DumpLine("something", "", 1, DumpLine.NO_BASE, "erase_post")));
+
+        try (RawClient client = new RawClient(node.adminAddress())) {
+            client.request(
+                    "POST",
+                    "/v1/admin/import",
+                    "Authorization: Bearer " + token,
+                    "Content-Type: application/x-ndjson",
+                    "Content-Length: " + lines.length);
+            assertThat(client.send(new String(lines, StandardCharsets.UTF_8))
+                            .response()
+                            .status())
+                    .isEqualTo(200);
+        }
+
+        String user = new Erasure(Erasure.Kind.USER, "somebody").proof();
+        String post = new Erasure(Erasure.Kind.POST, "something").proof();
+        assertThat(entries("credential=\"alice\"", "/v1/admin/import", user, post))
+                .extracting(line -> line.split(" ", -1)[2])
+                .containsExactly("started", "completed");
+        log.assertContainsNoneOf("somebody", "something");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusedPrivilegedCallsOnThePublicPortAreRecorded(boolean atGateway) {
+        InetSocketAddress port = atGateway ? gateway.httpAddress() : node.httpAddress();
+        for (String route : List.of(
+                "GET /v1/moderation/queue",
+                "PUT /v1/moderation/bans/{account}",
+                "GET /v1/export",
+                "GET /v1/changes",
+                "PUT /v1/posts/{post}/settings")) {
+            String line = route.replaceAll("[{}]", "");
+            String path = "path=\"" + route.split(" ", 2)[1] + "\"";
+            assertThat(call(port, ANN, line, "").status()).isEqualTo(403);
+            assertThat(call(port, "", line, "").status()).isEqualTo(401);
+
+            assertThat(entries("rejected", "user=\"ann\"", path)).as(route).hasSize(1);
+            assertThat(entries("rejected", "token=\"missing\"", path)).as(route).hasSize(1);
+        }
+        assertThat(call(port, ANN, "GET /v1/me/blocked", "", "X-User-Id: bob").status())
+                .isEqualTo(403);
+        assertThat(entries("rejected", "user=\"ann\"", "users:act")).hasSize(1);
+
+        int before = entries().size();
+        assertThat(call(port, "", "POST /v1/posts/p/likes", "").status()).isEqualTo(401);
+        assertThat(entries()).as("a like is not privileged").hasSize(before);
+    }
+
+    @Test
+    void refusedRedisCommandsAreRecorded() throws IOException {
+        String writer = TestTokens.longLived("app", "likes:batch");
+        try (RedisSocket redis = new RedisSocket(ThroughGateway.redis(node))) {
+            assertThat(redis.send("SADD p eve|AUTH " + ANN + "|AUTH " + writer + "|SCARD ~saves:p|QUIT")
+                            .rest())
+                    .contains("NOAUTH", "WRONGPASS", "NOPERM");
+        }
+
+        assertThat(entries("rejected", "command=\"sadd\"", "token=\"missing\"")).hasSize(1);
+        assertThat(entries("rejected", "command=\"auth\"", "user=\"ann\"")).hasSize(1);
+        assertThat(entries("rejected", "command=\"scard\"", "user=\"app\"")).hasSize(1);
+    }
+
+    @Test
+    void anonymousRefusalsAreBoundedAndHideNoUser() {
+        for (int i = 0; i < 500; i++) {
+            String from = "X-Forwarded-For: 192.0.2." + i % 250;
+            call(node.httpAddress(), "", "PUT /v1/moderation/bans/u" + i, "", from);
+        }
+        call(node.httpAddress(), ANN, "GET /v1/export", "");
+        node.close();
+
+        assertThat(entries("rejected", "user=\"ann\"", "/v1/export")).hasSize(1);
+        assertThat(entries("rejected", "omitted=")).hasSize(1);
+        assertThat(entries("rejected")).hasSizeBetween(AuditLog.KINDS_MAX, 4 * AuditLog.KINDS_MAX + 2);
     }
 
     @Test

@@ -3,8 +3,8 @@ package dev.likewise.crdt;
 import java.util.Optional;
 
 /**
- * A copy of a comment's text, made when it was reported, so that a later edit cannot hide it from the moderators. The
- * copy keeps the comment in the moderation queue, and is removed when the comment is moderated, deleted or erased.
+ * A copy of a comment's text, made when it was reported, so that no edit or deletion can hide it from the moderators.
+ * The copy keeps the comment in the moderation queue, and only a moderator's verdict or an erasure removes it.
  *
  * @param author the comment's author, whose erasure covers the copy
  * @param text at most {@link Comment#TEXT_BYTES_MAX} bytes of UTF-8

@@ -400,6 +400,26 @@ class CommentsPageTest {
     }
 
     @Test
+    void aModeratorReadsAReportedCommentThatItsAuthorHasDeleted() {
+        given("""
+                const base = '/v1/posts/threatened/comments';
+                const { id } = await call('abuser', 'POST', base, { text: 'a threat' });
+                await call('victim', 'POST', `${base}/${id}/reports`, { reason: 'afraid' });
+                await call('abuser', 'DELETE', `${base}/${id}`);""");
+        open(URI.create(nodes.get(0).text("admin") + "/moderation"));
+        browser.awaitText("blockquote", "a threat");
+        browser.script(HELPERS, us());
+        assertThat(browser.find(".queue li").getText())
+                .contains("abuser on threatened", "deleted after the report", "afraid", "Ban")
+                .doesNotContain("Approve");
+
+        clickButton("Close reports");
+        clickButton("Discard the text");
+
+        browser.awaitText(".empty h3", "No comments to review");
+    }
+
+    @Test
     void aModeratorFindsUnreportedSpamHidesItBansItsAuthorAndLiftsTheBan() {
         given("for (let i = 0; i < 3; i++) await add('a&b/#1', 'spammed' + i, 'unreported ' + i);");
         open(URI.create(nodes.get(0).text("admin") + "/moderation"));

@@ -72,6 +72,14 @@ enum CommentMutation implements Mutation {
         }
     },
 
+    /** Authors close the reports of their comments by deleting them. */
+    DELETION_CLOSES_REPORTS(Detector.scenario("deletion-of-a-reported-comment")) {
+        @Override
+        public boolean deletionClosesReports() {
+            return true;
+        }
+    },
+
     /** A ban has a rank, like a verdict, so a later lift in a region that has not received it loses. */
     BAN_OUTRANKS_LIFT(Detector.scenario("bans-across-partitions")) {
         @Override

@@ -2,14 +2,17 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.comments.ReviewList;
+import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.service.RegisterReader;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,6 +46,11 @@ final class DiscussionInvariants {
     private final Set<RegisterKey> filteredOnAdmission = new HashSet<>();
     private final Set<RegisterKey> filteredByVerdict = new HashSet<>();
 
+    /** For each comment, the texts that were reported. */
+    private final Map<RegisterKey, Set<ReportedText>> reported = new HashMap<>();
+
+    private final Set<RegisterKey> moderated = new HashSet<>();
+
     private final Set<String> bannedOrLifted = new TreeSet<>();
 
     DiscussionInvariants(World world) {
@@ -61,7 +69,13 @@ final class DiscussionInvariants {
         }
     }
 
+    void reported(CommentRow row) {
+        reported.computeIfAbsent(row.key(), first -> new HashSet<>())
+                .add(new ReportedText(row.comment().author(), row.comment().text()));
+    }
+
     void moderated(RegisterKey comment, CommentStatus status) {
+        moderated.add(comment);
         if (status == CommentStatus.FILTERED) {
             filteredByVerdict.add(comment);
         }
@@ -142,6 +156,7 @@ final class DiscussionInvariants {
                     "a pin counts exactly while its comment is visible",
                     node,
                     key);
+            checkReportedTexts(node, reader, key);
             row.ifPresent(found -> {
                 checkQueue(node, reader, found, queue.contains(id));
                 require(
@@ -160,7 +175,7 @@ final class DiscussionInvariants {
         CommentStatus status = row.comment().status();
         boolean filtered = status == CommentStatus.FILTERED;
         boolean certain = status == CommentStatus.PENDING
-                || (status != CommentStatus.DELETED && hasOpenReport(reader, row))
+                || hasOpenReport(reader, row)
                 || (filtered && !filteredByVerdict.contains(row.key()));
         boolean possible = certain || (filtered && filteredOnAdmission.contains(row.key()));
         require(queued || !certain, "a held or reported comment is in the moderation queue", node, row.key());
@@ -168,8 +183,25 @@ final class DiscussionInvariants {
     }
 
     private static boolean hasOpenReport(RegisterReader reader, CommentRow row) {
-        return !reader.elementsAfter(Subject.reports(row.id()), "", 1).isEmpty()
+        return (row.comment().status() == CommentStatus.DELETED
+                        || !reader.elementsAfter(Subject.reports(row.id()), "", 1)
+                                .isEmpty())
                 && !reader.elementsAfter(Subject.reportedTexts(row.id()), "", 1).isEmpty();
+    }
+
+    private void checkReportedTexts(SimNode node, RegisterReader reader, RegisterKey comment) {
+        for (ReportedText text : reported.getOrDefault(comment, Set.of())) {
+            LwwRegister copy = reader.register(text.key(comment.element()));
+            require(
+                    copy.present()
+                            || copy.isNever()
+                            || moderated.contains(comment)
+                            || world.erasures.isRequested(new Erasure(Erasure.Kind.USER, text.author()))
+                            || world.erasures.isRequested(new Erasure(Erasure.Kind.POST, postOf(comment.element()))),
+                    "only a moderator or an erasure removes a reported text",
+                    node,
+                    comment);
+        }
     }
 
     private void checkMention(SimNode node, RegisterReader reader, CommentRow row, Optional<String> shown) {

@@ -81,6 +81,32 @@ final class DiscussionScenarios extends Scenarios {
         requireQueued(comment);
     }
 
+    @Script("an author deletes a reported comment, and another one during a partition in which it is reported")
+    void deletionOfAReportedComment() {
+        FeatureWorkload users = startWithUsers();
+        RegisterKey first = users.comment(node(0), Cluster.POST, AUTHOR, VISIBLE);
+        RegisterKey second = users.comment(node(0), Cluster.POST, AUTHOR, VISIBLE);
+        cluster.run(REPLICATION_MILLIS);
+        users.report(node(1), first, "bob");
+        cluster.run(REPLICATION_MILLIS);
+        users.delete(node(0), first);
+        converge();
+        requireQueued(first);
+        users.moderate(node(2), first, DELETED);
+        converge();
+
+        duringPartition(() -> users.report(node(1), second, "bob"), () -> users.delete(node(0), second));
+        requireQueued(second);
+
+        Erasure erasure = new Erasure(Erasure.Kind.USER, AUTHOR);
+        node(1).process().eraser.request(erasure);
+        await("the erasure completes", () -> cluster.world.erasures.isCompleted(erasure));
+        cluster.converge();
+        cluster.require(
+                "the erasure empties the queue",
+                cluster.world.discussions.queueAt(node(1)).isEmpty());
+    }
+
     @Script("during a partition, one region deletes a comment and another one pins it")
     void pinOfADeletedComment() {
         FeatureWorkload users = startWithUsers();

@@ -54,6 +54,10 @@ final class ErasureInvariants {
         requested.add(erasure);
     }
 
+    boolean isRequested(Erasure erasure) {
+        return requested.contains(erasure);
+    }
+
     boolean isCompleted(Erasure erasure) {
         return completed.contains(erasure);
     }

@@ -135,7 +135,14 @@ final class FeatureWorkload {
             case REPLY -> reply(node, recent, user, admitted);
             case EDIT -> edit(node, recent, admitted);
             case REPORT -> report(node, recent, user);
-            case VERDICT -> moderate(node, recent, random.pick(List.of(CommentStatus.values())));
+            case VERDICT -> {
+                CommentStatus status = random.pick(List.of(CommentStatus.values()));
+                if (status == CommentStatus.DELETED && comments.indexOf(recent) % 2 == 0) {
+                    delete(node, recent);
+                } else {
+                    moderate(node, recent, status);
+                }
+            }
             case PIN -> pin(node, recent);
             case BAN -> {
                 if (random.chance(BANNED_PERCENT)) {
@@ -189,26 +196,37 @@ final class FeatureWorkload {
 
     /** Reports a comment, which copies its author and text. */
     void report(SimNode node, RegisterKey key, String user) {
-        undeleted(node, key)
-                .ifPresent(row -> write(
-                        node,
-                        postOf(key),
-                        user,
-                        writesOf(node, postOf(key), user).report(row, "rude")));
+        undeleted(node, key).ifPresent(row -> {
+            world.discussions.reported(row);
+            write(node, postOf(key), user, writesOf(node, postOf(key), user).report(row, "rude"));
+        });
     }
 
-    /** Gives a verdict, which may be a deletion. */
+    /** Gives a verdict, which may be a deletion. That one also closes the reports of a deleted comment. */
     void moderate(SimNode node, RegisterKey key, CommentStatus status) {
+        find(node, key)
+                .filter(row -> status == CommentStatus.DELETED || row.comment().status() != CommentStatus.DELETED)
+                .ifPresent(row -> {
+                    List<RegisterUpdate> writes = new ArrayList<>();
+                    writes.add(RegisterUpdate.change(
+                            key,
+                            status == CommentStatus.DELETED
+                                    ? Comment.delete()
+                                    : Comment.moderate(status, row.comment().version())));
+                    writes.addAll(writesOf(node, postOf(key), MODERATOR).afterVerdict(row, status, true));
+                    world.discussions.moderated(key, status);
+                    write(node, postOf(key), MODERATOR, writes);
+                });
+    }
+
+    /** Deletes a comment as its author. */
+    void delete(SimNode node, RegisterKey key) {
         undeleted(node, key).ifPresent(row -> {
-            List<RegisterUpdate> writes = new ArrayList<>();
-            writes.add(RegisterUpdate.change(
-                    key,
-                    status == CommentStatus.DELETED
-                            ? Comment.delete()
-                            : Comment.moderate(status, row.comment().version())));
-            writes.addAll(writesOf(node, postOf(key), MODERATOR).afterVerdict(row, status));
-            world.discussions.moderated(key, status);
-            write(node, postOf(key), MODERATOR, writes);
+            String author = row.comment().author();
+            List<RegisterUpdate> writes = new ArrayList<>(List.of(RegisterUpdate.change(key, Comment.delete())));
+            writes.addAll(writesOf(node, postOf(key), author)
+                    .afterVerdict(row, CommentStatus.DELETED, world.mutation.deletionClosesReports()));
+            write(node, postOf(key), author, writes);
         });
     }
 
@@ -294,9 +312,11 @@ final class FeatureWorkload {
 
     /** Returns a comment unless it is deleted at this node, or the top-level comment of its thread is missing. */
     private Optional<CommentRow> undeleted(SimNode node, RegisterKey key) {
-        return new Discussion(node.process().reader(), postOf(key), null, Session.EMPTY)
-                .find(key.element())
-                .filter(row -> row.comment().status() != CommentStatus.DELETED);
+        return find(node, key).filter(row -> row.comment().status() != CommentStatus.DELETED);
+    }
+
+    private Optional<CommentRow> find(SimNode node, RegisterKey key) {
+        return new Discussion(node.process().reader(), postOf(key), null, Session.EMPTY).find(key.element());
     }
 
     private void write(SimNode node, String post, String user, List<RegisterUpdate> writes) {

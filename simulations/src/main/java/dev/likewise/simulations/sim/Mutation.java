@@ -158,6 +158,11 @@ interface Mutation {
         return correct;
     }
 
+    /** Returns whether authors close the reports of the comments that they delete. */
+    default boolean deletionClosesReports() {
+        return false;
+    }
+
     /** Returns the body that a node writes for a ban. */
     default Body ban(Body correct) {
         return correct;

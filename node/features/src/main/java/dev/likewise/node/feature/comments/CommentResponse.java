@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A comment as the API shows it to one viewer. A deleted comment has no author, text, version or likes.
+ * A comment as the API shows it to one viewer. A deleted comment has no author, text, version or likes, except
+ * in the review of its reports.
  *
  * @param parent the top-level comment of a reply
  * @param mention see {@link Discussion#mention}
@@ -44,7 +45,7 @@ record CommentResponse(
     /** Blocks on disk I/O. */
     static CommentResponse of(Discussion discussion, CommentRow row) {
         Comment comment = row.comment();
-        Optional<Comment> content = row.status() == CommentStatus.DELETED ? Optional.empty() : Optional.of(comment);
+        Optional<Comment> content = comment.author().isEmpty() ? Optional.empty() : Optional.of(comment);
         Subject likes = Subject.likesOfComment(row.id());
         Optional<SessionOverlay> like = content.map(shown -> discussion.ownLike(likes));
         return new CommentResponse(

@@ -19,11 +19,11 @@ import java.util.Optional;
  * simulator runs it too. The updates in a list must be applied in order. Not thread-safe; blocks on disk reads.
  */
 public record CommentWrites(Discussion discussion) {
-    /** A node keeps at most this many reported versions of a comment until the next verdict. */
-    static final int REPORTED_TEXTS_MAX = 10;
-
-    /** A verdict removes up to this many copies. Each region can add its own during a network partition. */
-    private static final int REPORTED_TEXTS_REMOVED = 10 * REPORTED_TEXTS_MAX;
+    /**
+     * A review shows this many reported texts, and its verdict closes only those. Their number has no limit, or reports
+     * of harmless versions could displace the one that matters.
+     */
+    static final int REPORTED_TEXTS_REVIEWED = 10;
 
     /** Returns the key of a new comment. A reply to a reply joins the thread of its parent. */
     public RegisterKey keyOf(String id, Optional<CommentRow> parent) {
@@ -50,19 +50,20 @@ public record CommentWrites(Discussion discussion) {
     }
 
     /**
-     * Returns the updates that follow a successful verdict or deletion. Only a visible comment stays pinned, and only a
-     * pending one keeps its reported texts.
+     * Returns the updates that follow a successful verdict or deletion. Only a visible comment stays pinned.
+     *
+     * @param isReview whether a moderator has decided, which closes the reports unless the comment is left pending
      */
-    public List<RegisterUpdate> afterVerdict(CommentRow row, CommentStatus status) {
+    public List<RegisterUpdate> afterVerdict(CommentRow row, CommentStatus status, boolean isReview) {
         RegisterReader reader = discussion.reader();
         List<RegisterUpdate> writes = new ArrayList<>();
         RegisterKey pin = RegisterKey.pin(discussion.post(), row.id());
         if (status != CommentStatus.VISIBLE && reader.register(pin).present()) {
             writes.add(RegisterUpdate.set(pin, false));
         }
-        if (status != CommentStatus.PENDING) {
+        if (isReview && status != CommentStatus.PENDING) {
             Subject copies = Subject.reportedTexts(row.id());
-            reader.elementsAfter(copies, "", REPORTED_TEXTS_REMOVED)
+            reader.elementsAfter(copies, "", REPORTED_TEXTS_REVIEWED)
                     .forEach(copy -> writes.add(RegisterUpdate.set(new RegisterKey(copies, copy.element()), false)));
         }
         return writes;
@@ -80,17 +81,12 @@ public record CommentWrites(Discussion discussion) {
      * unless the comment was edited in between. A report by the comment's author is an appeal.
      */
     public List<RegisterUpdate> report(CommentRow row, String reason) {
-        RegisterReader reader = discussion.reader();
         Comment comment = row.comment();
         List<RegisterUpdate> writes = new ArrayList<>();
         if (!hasReported(row)) {
             ReportedText copy = new ReportedText(comment.author(), comment.text());
-            RegisterKey key = copy.key(row.id());
             // An existing copy is written again, because another region may have removed it with an earlier verdict.
-            if (reader.register(key).present()
-                    || reader.counterEntries(key.subject()).count() < REPORTED_TEXTS_MAX) {
-                writes.add(RegisterUpdate.put(key, copy.body()));
-            }
+            writes.add(RegisterUpdate.put(copy.key(row.id()), copy.body()));
         }
         writes.add(RegisterUpdate.put(reportKey(row), new CommentReport(reason, comment.editedMillis()).body()));
         return writes;

@@ -353,7 +353,7 @@ public final class Discussion {
 
     /** Returns a comment's appeal, which is stored as a report by its own author (ADR 0068). */
     Optional<CommentReport> appealOf(CommentRow row) {
-        return row.status() == CommentStatus.DELETED
+        return row.comment().author().isEmpty()
                 ? Optional.empty()
                 : CommentReport.in(reader.register(new RegisterKey(
                                 Subject.reports(row.id()), row.comment().author()))

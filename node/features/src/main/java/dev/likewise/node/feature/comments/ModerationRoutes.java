@@ -86,7 +86,9 @@ final class ModerationRoutes {
         void requireApplicableTo(Comment comment) {
             if (comment.status() == CommentStatus.DELETED) {
                 if (status != CommentStatus.DELETED) {
-                    throw new ServiceException(ErrorCode.CONFLICT, "the comment is deleted and cannot be restored");
+                    throw new ServiceException(
+                            ErrorCode.CONFLICT,
+                            "the comment is deleted and cannot be restored; the status deleted closes its reports");
                 }
             } else if (version.isPresent() && !version.get().equals(comment.version())) {
                 throw ServiceException.field(
@@ -129,7 +131,7 @@ final class ModerationRoutes {
                         ErrorCode.NOT_ALLOWED,
                         "only its author, the post's author or a moderator can delete a comment");
             }
-            applyVerdict(request, responder, discussion, row, Verdict.DELETION, result -> {
+            applyVerdict(request, responder, discussion, row, Verdict.DELETION, moderator, result -> {
                 Session session =
                         CommentRequests.sessionAfter(discussion, new CommentRow(row.key(), Comment.DELETED), result);
                 responder.respond(Responses.noContent().with(Responses.SESSION, SessionToken.encode(user, session)));
@@ -207,6 +209,7 @@ final class ModerationRoutes {
                 discussion,
                 row,
                 withinRules(verdict, discussion.post(), row),
+                !verdict.isRelease(),
                 result -> respond(responder, discussion, after(row, result)));
     }
 
@@ -237,6 +240,8 @@ final class ModerationRoutes {
     /**
      * Writes a verdict and then updates the rows that refer to the comment. The shard's writer compares the version, so
      * no edit can intervene between the comparison and the write. Blocks on disk I/O.
+     *
+     * @param isReview false for authors and filter services, who have not seen the reports, so that those stay open
      */
     private void applyVerdict(
             Request request,
@@ -244,12 +249,10 @@ final class ModerationRoutes {
             Discussion discussion,
             CommentRow row,
             Verdict verdict,
+            boolean isReview,
             Consumer<WriteResult> onDurable) {
         CommentStatus status = verdict.status();
-        // A filter service has not seen the reports, so they stay open.
-        List<RegisterUpdate> cleanup = verdict.isRelease() && status != CommentStatus.DELETED
-                ? List.of()
-                : new CommentWrites(discussion).afterVerdict(row, status);
+        List<RegisterUpdate> cleanup = new CommentWrites(discussion).afterVerdict(row, status, isReview);
         shared.writer()
                 .write(request, responder, List.of(RegisterUpdate.change(row.key(), verdict.change())), result -> {
                     Comment stored = after(row, result).comment();

@@ -40,7 +40,7 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
     }
 
     /**
-     * Visits the next comments. It skips those that are deleted or have not replicated here yet, and scans at most
+     * Visits the next comments. It skips those that have not replicated here yet or, outside the queue, are deleted, and scans at most
      * {@link Discussion#SCANNED_ROWS_MAX} entries.
      *
      * @param after the result of the previous call, or empty to begin
@@ -70,12 +70,17 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
         return more && scanned > 0 ? Optional.of(positions.get(scanned - 1)) : Optional.empty();
     }
 
-    /** A reported text outlasts the reports of erased users, and a deletion in another region. */
+    /**
+     * A reported text outlasts the reports of erased users. That of a deleted comment is queued even then, because only
+     * a verdict would remove it.
+     */
     private boolean isListed(CommentRow row) {
-        return row.status() != CommentStatus.DELETED
-                && (index != Relation.QUEUE
-                        || row.comment().awaitsVerdict()
-                        || !reader.elementsAfter(Subject.reports(row.id()), "", 1)
-                                .isEmpty());
+        if (index != Relation.QUEUE) {
+            return row.status() != CommentStatus.DELETED;
+        }
+        Subject open =
+                row.status() == CommentStatus.DELETED ? Subject.reportedTexts(row.id()) : Subject.reports(row.id());
+        return row.comment().awaitsVerdict()
+                || !reader.elementsAfter(open, "", 1).isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.HybridTimestamp;
@@ -121,7 +122,22 @@ final class ReviewRoutes {
         });
     }
 
-    private ReviewedComment withReports(Discussion discussion, CommentRow row) {
+    /** A deleted comment is shown with the author and the text that were reported, until its reports are closed. */
+    private ReviewedComment withReports(Discussion discussion, CommentRow stored) {
+        List<ReportedText> copies =
+                reader
+                        .elementsAfter(Subject.reportedTexts(stored.id()), "", CommentWrites.REPORTED_TEXTS_REVIEWED)
+                        .stream()
+                        .flatMap(copy -> ReportedText.in(copy.register().body()).stream())
+                        .toList();
+        CommentRow row = stored.status() == CommentStatus.DELETED && !copies.isEmpty()
+                ? new CommentRow(
+                        stored.key(),
+                        new Comment(
+                                CommentStatus.DELETED,
+                                copies.get(0).author(),
+                                copies.get(0).text()))
+                : stored;
         String author = row.comment().author();
         List<String> reasons = reader.elementsAfter(Subject.reports(row.id()), "", REASONS_READ).stream()
                 .filter(report -> !report.element().equals(author))
@@ -130,13 +146,10 @@ final class ReviewRoutes {
                 .filter(reason -> !UnicodeText.isBlank(reason))
                 .distinct()
                 .toList();
-        List<String> earlierTexts =
-                reader.elementsAfter(Subject.reportedTexts(row.id()), "", CommentWrites.REPORTED_TEXTS_MAX).stream()
-                        .flatMap(copy -> ReportedText.in(copy.register().body()).stream())
-                        .map(ReportedText::text)
-                        .filter(text -> row.status() != CommentStatus.DELETED
-                                && !text.equals(row.comment().text()))
-                        .toList();
+        List<String> earlierTexts = copies.stream()
+                .map(ReportedText::text)
+                .filter(text -> !text.equals(row.comment().text()))
+                .toList();
         Optional<CommentReport> appeal = discussion.appealOf(row);
         return new ReviewedComment(
                 CommentResponse.of(discussion, row),

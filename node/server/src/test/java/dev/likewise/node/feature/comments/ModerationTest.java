@@ -22,6 +22,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests permissions to comment, the visibility of comments, and moderation. */
 class ModerationTest extends SingleNodeFixture {
@@ -321,21 +323,69 @@ class ModerationTest extends SingleNodeFixture {
     }
 
     @Test
-    void reportedTextsAreStoredOncePerVersionUpToALimitAndDeletedWithTheComment() {
+    void reportsOfHarmlessVersionsDoNotDisplaceTheTextOfALaterReport() {
         String id = alice.comment(post, "first");
         report(bob, id);
         report(author, id);
         assertThat(storedCopies(id)).hasSize(1);
-        for (int i = 0; i < 11; i++) {
+        for (int i = 0; i < CommentWrites.REPORTED_TEXTS_REVIEWED + 1; i++) {
             alice.edit(post, id, "edit " + i).is(200);
             report(bob, id);
         }
-        assertThat(storedCopies(id)).hasSize(10);
-        assertThat(reportedTexts()).contains("first");
+        alice.edit(post, id, "a threat").is(200);
+        report(author, id);
+        alice.edit(post, id, "kind words").is(200);
 
-        alice.delete(post, id).is(204);
+        List<String> reviewed = new ArrayList<>();
+        for (int verdict = 0; verdict < 2; verdict++) {
+            reviewed.addAll(reportedTexts());
+            moderator.moderate(post, id, "visible").is(200);
+        }
 
+        assertThat(reviewed).contains("first", "a threat").hasSize(CommentWrites.REPORTED_TEXTS_REVIEWED + 3);
+        assertThat(queue()).isEmpty();
         assertThat(storedCopies(id)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commenter", "post author", "filter service"})
+    void onlyAModeratorClosesTheReportsOfADeletedComment(String deleter) {
+        String top = alice.comment(post, "top");
+        String id = alice.reply(post, top, "a threat");
+        String path = comments(post) + "/" + id;
+        bob.call("POST", path + "/reports", Map.of("reason", "afraid")).is(204);
+
+        if (deleter.equals("filter service")) {
+            moderator.moderate(post, id, "pending").is(200);
+            Map<String, ?> release =
+                    Map.of("status", "deleted", "version", Comment.versionOf("a threat"), "if_pending", true);
+            moderator.call("PUT", path + "/status", release).is(200);
+        } else {
+            (deleter.equals("commenter") ? alice : author).delete(post, id).is(204);
+        }
+        bob.delete(post, id).is(204);
+        moderator.delete(post, top).is(204);
+
+        assertThat(queue()).singleElement().satisfies(entry -> {
+            assertThat(entry.get("status").asText()).isEqualTo("deleted");
+            assertThat(entry.get("author").asText()).isEqualTo("alice");
+            assertThat(entry.get("text").asText()).isEqualTo("a threat");
+            assertThat(entry.get("reasons").toString()).isEqualTo("[\"afraid\"]");
+            assertThat(moderator.get("/v1/moderation/comments/" + id)).isEqualTo(entry);
+        });
+        for (UserClient other : List.of(alice, bob, author, reader)) {
+            for (String read : List.of(path, comments(post), comments(post) + "/" + top + "/replies")) {
+                assertThat(other.call("GET", read).response().body()).doesNotContain("threat", "alice");
+            }
+        }
+        moderator.moderate(post, id, "visible").isProblem(409, "conflict");
+        assertThat(queue()).hasSize(1);
+
+        moderator.moderate(post, id, "deleted").is(200);
+
+        assertThat(queue()).isEmpty();
+        assertThat(storedCopies(id)).isEmpty();
+        assertThat(moderator.get("/v1/moderation/comments/" + id).toString()).doesNotContain("threat", "alice");
     }
 
     @Test

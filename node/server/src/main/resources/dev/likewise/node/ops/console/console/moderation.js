@@ -7,7 +7,7 @@ const PAGE = 20;
 const EMPTY_POLL_MS = 5000;
 const DAY_MS = 86_400_000;
 const DONE = { visible: "Approved", filtered: "Hidden", deleted: "Deleted" };
-const STATUS = { pending: "held", filtered: "hidden words", restricted: "restricted", blocked: "blocked by a user" };
+const STATUS = { pending: "held", filtered: "hidden words", restricted: "restricted", blocked: "blocked by a user", deleted: "deleted after the report" };
 const BAN_DAYS = { "1 day": 1, "7 days": 7, "30 days": 30, "Until lifted": 0 };
 const ACTIONS = "Approve shows a comment to everybody, Hide only to its author. Delete removes it permanently.";
 
@@ -156,6 +156,7 @@ function banItem(ban) {
 
 function commentItem(comment, warning = "") {
   const { author } = comment;
+  const isDeleted = comment.status === "deleted";
   const item = h("li", { "data-id": comment.id, "data-author": author });
   const note = h("p", { className: "bad", role: "alert", text: warning });
   const save = saver(note);
@@ -166,9 +167,9 @@ function commentItem(comment, warning = "") {
       if (status === "visible" && saved.status === "filtered") return refresh(item, "The post's author hides a word in this comment. Approve it again to show it anyway.");
     } catch (problem) {
       if (problem.status !== 404 && problem.status !== 409) throw problem;
-      return refresh(item, "Not saved: the comment was edited. Read the new text, and decide again.");
+      return refresh(item, "Not saved: the comment was edited or deleted. Read it again, and decide again.");
     }
-    const result = `${DONE[status]}: the comment of ${author}.`;
+    const result = `${isDeleted ? "Closed the reports" : DONE[status]}: the comment of ${author}.`;
     if (view.isQueue || status === "deleted") return remove(item, result);
     text(statusLine, result);
     await refresh(item);
@@ -197,12 +198,12 @@ function commentItem(comment, warning = "") {
   const choices = h(
     "div",
     { className: "row" },
-    view.isQueue || comment.status !== "visible" ? button("Approve", () => save(() => decide("visible")), view.isQueue ? "strong" : "") : null,
-    view.isQueue || isAppealed || !isHidden(comment) ? button(isHidden(comment) ? "Keep hidden" : "Hide", () => save(() => decide("filtered"))) : null,
-    button("Delete", () => ask(deletion), "bad"),
+    !isDeleted && (view.isQueue || comment.status !== "visible") ? button("Approve", () => save(() => decide("visible")), view.isQueue ? "strong" : "") : null,
+    !isDeleted && (view.isQueue || isAppealed || !isHidden(comment)) ? button(isHidden(comment) ? "Keep hidden" : "Hide", () => save(() => decide("filtered"))) : null,
+    button(isDeleted ? "Close reports" : "Delete", () => ask(deletion), "bad"),
     comment.author_banned ? button("Lift ban", () => save(lift)) : button("Ban", () => ask(banning), "bad"),
   );
-  const deletion = h("div", { className: "row", hidden: true }, button("Delete permanently", () => save(() => decide("deleted")), "bad"), button("Keep", () => ask(choices)));
+  const deletion = h("div", { className: "row", hidden: true }, button(isDeleted ? "Discard the text" : "Delete permanently", () => save(() => decide("deleted")), "bad"), button("Keep", () => ask(choices)));
   const length = h("select", { ariaLabel: "Length of the ban" }, ...Object.keys(BAN_DAYS).map((name) => h("option", { text: name, selected: name === "7 days" })));
   const hidesAll = h("input", { type: "checkbox" });
   const banning = h("div", { className: "row", hidden: true }, length, h("label", {}, hidesAll, "Hide all their comments"), button("Ban user", () => save(ban), "bad"), button("Cancel", () => ask(choices)));
@@ -239,7 +240,8 @@ async function hideAll(author, note) {
 /** Shows a comment's current state. The focus goes to its text, so that a repeated key press cannot decide on it unread. */
 async function refresh(item, warning) {
   const current = await node.get(`/v1/admin/comments/${id(item.dataset.id)}`).catch((problem) => (problem.status === 404 ? { status: "deleted" } : Promise.reject(problem)));
-  if (current.status === "deleted") return remove(item, `The comment of ${item.dataset.author} was deleted in the meantime.`);
+  // A deleted comment keeps its author only while its reports are open.
+  if (!current.author) return remove(item, `The comment of ${item.dataset.author} was deleted in the meantime.`);
   const hadFocus = item.contains(document.activeElement);
   const fresh = commentItem(current, warning);
   item.replaceWith(fresh);

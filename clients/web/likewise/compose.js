@@ -32,7 +32,7 @@ export class Requests {
     return time === null || (date <= time && date > time - CLOCK_ERROR_MS) ? date : time - 1_000;
   }
 
-  /** Returns a version 7 UUID. Nodes reject one whose time is far from their own. */
+  /** Returns a version 7 UUID. Nodes replace or reject a time that is far from their own. */
   newId() {
     const now = Math.round(this.now());
     lastTime = now <= lastTime && now > lastTime - CLOCK_ERROR_MS ? lastTime + 1 : now; // keeps own comments in order

@@ -25,8 +25,8 @@ public final class CommentClient {
     }
 
     /**
-     * Writes a comment. The client's retries create it once, even across regions. That requires this machine's clock to
-     * be less than a minute ahead of the cluster's.
+     * Writes a comment. The client's retries create it once. For retries across a network partition, that requires
+     * this machine's clock to be within a few seconds of the cluster's.
      */
     public Comment add(String text) {
         return create(Map.of("text", text));

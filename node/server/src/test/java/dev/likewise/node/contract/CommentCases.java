@@ -31,6 +31,7 @@ public final class CommentCases {
     private static final String TEXT = "{\"text\":\"Nice!\"}";
 
     // The time in an id must be near the node's clock, so these cannot be constants.
+    private final String earlier = id(1, 4);
     private final String top = id(0, 1);
     private final String reply = id(0, 2);
     private final String fresh = id(0, 3);
@@ -293,8 +294,8 @@ public final class CommentCases {
                 pin.after(written("u2", top)),
                 pin.named("a pin of an unknown comment").rejected(404, "not-found"),
                 pin.named("a pin of a reply")
-                        .after(written("u2", fresh))
-                        .after(responded("u3", fresh, top))
+                        .after(written("u2", earlier))
+                        .after(responded("u3", earlier, top))
                         .rejected(409, "conflict"),
                 pin.named("an unpin").by("DELETE"));
     }

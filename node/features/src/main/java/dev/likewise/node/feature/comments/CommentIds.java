@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * sort by time, so the store keeps the comments of a post in chronological order.
  */
 public final class CommentIds {
-    /** How far the time in an id may be in the future, to allow for client clock skew. */
+    /** How far the time in an id from an application or an import may be in the future. */
     public static final long CLOCK_SKEW_MAX_MILLIS = 60_000;
 
     /** The size of an id in binary form. */
@@ -26,6 +26,7 @@ public final class CommentIds {
     private static final Pattern PATTERN =
             Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}");
     private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int TIME_LENGTH = "019b5a3c-7e21".length();
     private static final int NANOS_PER_MILLI = 1_000_000;
 
     private CommentIds() {}
@@ -66,6 +67,18 @@ public final class CommentIds {
     static String derive(long millis, String... parts) {
         ByteBuffer hash = ByteBuffer.wrap(Chain.sha256().digest(Ids.utf8(millis + "\0" + String.join("\0", parts))));
         return of(millis, hash.getShort() & 0xfff, hash.getLong());
+    }
+
+    /** Returns an id with another time, which {@link #isSameRequest} as the given one. */
+    static String withTime(String id, long millis) {
+        UUID uuid = UUID.fromString(id);
+        return new UUID(millis << 16 | (uuid.getMostSignificantBits() & 0xffff), uuid.getLeastSignificantBits())
+                .toString();
+    }
+
+    /** Whether two {@linkplain #derive derived} ids differ at most in their time. */
+    static boolean isSameRequest(String id, String other) {
+        return id.regionMatches(TIME_LENGTH, other, TIME_LENGTH, id.length() - TIME_LENGTH);
     }
 
     /** @param fraction 12 bits */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -30,6 +31,7 @@ import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
+import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The routes that add, edit and like comments. Each validates the request on the event loop, reads on a read thread,
@@ -45,6 +48,18 @@ import java.util.function.Predicate;
 public final class WriteRoutes {
     /** With an author's id appended, the scope of that author's followers. */
     public static final String FOLLOWER_SCOPE = "follows:";
+
+    /**
+     * A user's id keeps its time if that is at most this old. It covers the retries of a client that fails over, which
+     * then get the same id even across a network partition (ADR 0077).
+     */
+    private static final long ID_AGE_MAX_MILLIS = 60_000;
+
+    /** Likewise, if it is at most this far in the future. */
+    private static final long ID_AHEAD_MAX_MILLIS = 5_000;
+
+    /** How many of the newest comments, of the user and beside the new one, are searched for an earlier attempt. */
+    private static final int ATTEMPTS_SEARCHED = 100;
 
     private static final String TEXT = "text";
     private static final String PARENT = "parent";
@@ -59,8 +74,8 @@ public final class WriteRoutes {
     private final ReplicaId self;
     private final KeyedLock<Claim> claims = new KeyedLock<>();
 
-    /** A user's idempotency key. */
-    private record Claim(String user, IdempotencyKey key) {}
+    /** A user's idempotency key, or the id in a request. */
+    private record Claim(String user, String key) {}
 
     public record CommentBody(
             String text,
@@ -81,6 +96,13 @@ public final class WriteRoutes {
         /** Derives an id that is the same for every retry, but differs for any other user, post or parent. */
         String idFor(long millis, String sent) {
             return CommentIds.derive(millis, discussion.viewer(), discussion.post(), parent.orElse(""), sent);
+        }
+
+        /** Moves an id behind that of the parent, if necessary. Every region does so alike. */
+        String afterParent(String id) {
+            return parent.filter(other -> id.compareTo(other) < 0)
+                    .map(other -> CommentIds.withTime(id, CommentIds.millis(other) + 1))
+                    .orElse(id);
         }
     }
 
@@ -117,18 +139,24 @@ public final class WriteRoutes {
                 follows(request, body.follower()));
         // Only the application may choose an id freely, because a user could take the id of another user's comment.
         boolean trusted = request.caller().has(Caller.POSTS_SCOPE);
-        Optional<String> id = body.id().map(sent -> trusted ? sent : newComment.idFor(CommentIds.millis(sent), sent));
+        Optional<String> id = body.id();
         Optional<IdempotencyKey> key = TapRoute.idempotencyKey(request);
-        if (id.isPresent()) {
+        if (id.isPresent() && trusted) {
             services.pool().run(responder, () -> addIfAbsent(newComment, id.get(), Optional.empty(), responder));
+        } else if (id.isPresent()) {
+            claims.acquire(
+                    new Claim(user, id.get()),
+                    responder,
+                    releasing -> services.pool().run(releasing, () -> addByUsersId(newComment, id.get(), releasing)));
         } else if (key.isPresent()) {
             claims.acquire(
-                    new Claim(user, key.get()),
+                    new Claim(user, key.get().high() + " " + key.get().low()),
                     responder,
                     releasing -> services.pool().run(releasing, () -> addByKey(newComment, key.get(), releasing)));
         } else {
             String made = CommentIds.generate(services.clock().instant());
-            services.pool().run(responder, () -> add(newComment, made, Optional.empty(), responder));
+            services.pool()
+                    .run(responder, () -> add(newComment, newComment.afterParent(made), Optional.empty(), responder));
         }
     }
 
@@ -145,6 +173,41 @@ public final class WriteRoutes {
                 || (!author.isEmpty()
                         && shared.relations()
                                 .isFollower(shared.reader(), request.caller().user(), author));
+    }
+
+    /**
+     * Derives the id from the one that a user has sent. The time in an id orders and dates the comment, so the node
+     * replaces one that is far from its own, whether it comes from a wrong clock, an offline client or a cheat.
+     */
+    private void addByUsersId(NewComment newComment, String sent, Responder responder) {
+        String derived = newComment.idFor(CommentIds.millis(sent), sent);
+        String earlier = earlierAttempt(newComment, derived).orElseGet(() -> newComment.afterParent(derived));
+        if (!respondIfPresent(newComment, earlier, responder)) {
+            long now = services.clock().millis();
+            long age = now - CommentIds.millis(sent);
+            String id = age >= -ID_AHEAD_MAX_MILLIS && age <= ID_AGE_MAX_MILLIS
+                    ? derived
+                    : CommentIds.withTime(derived, now);
+            add(newComment, newComment.afterParent(id), Optional.empty(), responder);
+        }
+    }
+
+    /** Finds an attempt whose time was replaced. The user's index lacks deleted comments, which a busy post buries. */
+    private Optional<String> earlierAttempt(NewComment newComment, String derived) {
+        Discussion discussion = newComment.discussion();
+        Subject siblings = new CommentWrites(discussion)
+                .keyOf(derived, newComment.parent().flatMap(discussion::find))
+                .subject();
+        return Stream.concat(
+                        shared
+                                .reader()
+                                .rowsOf(discussion.viewer(), Relation.WROTE, Optional.empty(), ATTEMPTS_SEARCHED)
+                                .stream()
+                                .map(row -> row.subject().id()),
+                        shared.reader().elementsBefore(siblings, "", ATTEMPTS_SEARCHED).stream()
+                                .map(PresentElement::element))
+                .filter(other -> CommentIds.isSameRequest(derived, other))
+                .findFirst();
     }
 
     /** Derives the id from the idempotency key and the time of the first attempt, which is the record's version. */
@@ -181,11 +244,7 @@ public final class WriteRoutes {
     /** Adds a comment unless its id already exists. */
     private void addIfAbsent(
             NewComment newComment, String id, Optional<IdempotencyRecord> idempotencyRecord, Responder responder) {
-        Discussion discussion = newComment.discussion();
-        if (new CommentIndex(shared.reader()::rowsOf).contains(id)) {
-            CommentRow first = discussion.find(id).orElseThrow(WriteRoutes::idTaken);
-            // The first attempt may not be durable yet. This no-op write completes once it is.
-            write(newComment, RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty()), responder);
+        if (respondIfPresent(newComment, newComment.afterParent(id), responder)) {
             return;
         }
         long age = services.clock().millis() - CommentIds.millis(id);
@@ -196,7 +255,18 @@ public final class WriteRoutes {
                                 services.view().tapAgeLimitMillis())) {
             throw idTimeOutOfRange();
         }
-        add(newComment, id, idempotencyRecord, responder);
+        add(newComment, newComment.afterParent(id), idempotencyRecord, responder);
+    }
+
+    /** Responds to a retry with the comment that has this id. Returns false if there is none. */
+    private boolean respondIfPresent(NewComment newComment, String id, Responder responder) {
+        if (!new CommentIndex(shared.reader()::rowsOf).contains(id)) {
+            return false;
+        }
+        CommentRow first = newComment.discussion().find(id).orElseThrow(WriteRoutes::idTaken);
+        // The first attempt may not be durable yet. This no-op write completes once it is.
+        write(newComment, RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty()), responder);
+        return true;
     }
 
     private void add(

@@ -82,6 +82,37 @@ class CommentsInRegionsTest {
     }
 
     @Test
+    void reportOutlivesAConcurrentDeletionUntilItsAuthorIsErased() {
+        String id = site.as(us, "abuser").comment(post, "a threat");
+        duringPartition(() -> {
+            site.as(eu, "victim")
+                    .call("POST", comments(post) + "/" + id + "/reports")
+                    .is(204);
+            site.as(us, "abuser").delete(post, id).is(204);
+        });
+        everywhere(0);
+        for (Node node : List.of(us, sibling, eu)) {
+            assertThat(site.as(node, "mod", "moderate")
+                            .get("/v1/moderation/queue")
+                            .toString())
+                    .contains(id, "abuser", "a threat");
+        }
+
+        site.as(us, "")
+                .call("POST", "/v1/admin/erasures", Map.of("users", List.of("abuser")))
+                .is(200);
+
+        for (Node node : List.of(us, sibling, eu)) {
+            UserClient moderator = site.as(node, "mod", "moderate");
+            eventually(() -> {
+                assertThat(moderator.get("/v1/moderation/queue").toString()).doesNotContain(id);
+                assertThat(moderator.get("/v1/moderation/comments/" + id).toString())
+                        .doesNotContain("abuser", "a threat");
+            });
+        }
+    }
+
+    @Test
     void banReachesAllRegionsAfterThePartitionAndSoDoesItsLift() {
         String ban = "/v1/moderation/bans/spammer";
         duringPartition(() -> {
@@ -163,6 +194,18 @@ class CommentsInRegionsTest {
         });
 
         everywhere(1, "edited");
+    }
+
+    @Test
+    void retryFromAWrongClockCreatesNoDuplicateInAnotherRegion() {
+        Map<String, String> body = Map.of("id", Site.idAt(System.currentTimeMillis() - 3_600_000), "text", "once");
+        String id = site.as(us, "alice").add(post, body);
+        site.cluster.awaitConverged();
+
+        JsonNode again = site.as(eu, "alice").call("POST", comments(post), body).is(200);
+
+        assertThat(again.get("id").asText()).isEqualTo(id);
+        everywhere(1, "once");
     }
 
     @Test

@@ -9,14 +9,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.feature.comments.Site.Response;
 import dev.likewise.node.feature.comments.Site.UserClient;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests writing and reading comments on one node. */
 class CommentsTest extends SingleNodeFixture {
+    /** A back end that writes for Alice, and may state the time of a comment. */
+    private final UserClient application = site.as(node, "alice", "posts:write");
+
     @Test
     void newCommentIsImmediatelyListedAndCountedWithTextUnchanged() {
         String text = "<b>\"ünï\"</b>\n\t👍";
@@ -88,18 +95,65 @@ class CommentsTest extends SingleNodeFixture {
                 .isProblem(422, "idempotency-key-reused");
     }
 
+    private static String idIn(Duration offset) {
+        return Site.idAt(System.currentTimeMillis() + offset.toMillis());
+    }
+
     @Test
-    void idFromSkewedClockIsRejected() {
+    void applicationsIdFromSkewedClockIsRejected() {
         for (Duration off : List.of(Duration.ofMinutes(5), Duration.ofDays(-2))) {
-            String id = Site.idAt(System.currentTimeMillis() + off.toMillis());
-            alice.call("POST", comments(post), Map.of("id", id, "text", "x")).isProblem(400, "bad-request");
+            application
+                    .call("POST", comments(post), Map.of("id", idIn(off), "text", "x"))
+                    .isProblem(400, "bad-request");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-P400D", "-PT23H", "-PT2M", "PT50S", "P2D"})
+    void commentWithAnIdFromAnotherTimeIsDatedOnArrivalAndWrittenOnce(Duration offset) {
+        bob.comment(post, "before");
+        Map<String, String> body = Map.of("id", idIn(offset), "text", "mine");
+        long start = System.currentTimeMillis();
+
+        List<Response> responses =
+                IntStream.range(0, 4).mapToObj(i -> alice.send("POST", comments(post), body)).toList().stream()
+                        .map(CompletableFuture::join)
+                        .toList();
+
+        assertThat(responses).extracting(Response::status).containsOnlyOnce(201).containsOnly(200, 201);
+        JsonNode made = responses.get(0).json();
+        assertThat(Instant.parse(made.get("at").asText()).toEpochMilli()).isBetween(start, System.currentTimeMillis());
+        bob.comment(post, "after");
+        assertThat(reader.texts(post)).containsExactly("before", "mine", "after");
+        alice.edit(post, made.get("id").asText(), "edited").is(200);
+        alice.delete(post, made.get("id").asText()).is(204);
+        alice.call("POST", comments(post), body).is(200);
+        assertThat(reader.texts(post)).containsExactly("before", "after");
+    }
+
+    @Test
+    void replyIsNeverDatedBeforeItsParent() {
+        String top = application.add(post, Map.of("id", idIn(Duration.ofSeconds(30)), "text", "ahead"));
+        List<String> thread = new ArrayList<>(List.of(top, bob.reply(post, top, "without an id")));
+        for (UserClient user : List.of(bob, application)) {
+            for (Duration offset : List.of(Duration.ofHours(-23), Duration.ofSeconds(-20))) {
+                Map<String, String> body =
+                        Map.of("id", idIn(offset), "text", "x", "parent", thread.get(thread.size() - 1));
+                thread.add(user.add(post, body));
+                assertThat(user.call("POST", comments(post), body).is(200).get("id"))
+                        .hasToString('"' + thread.get(thread.size() - 1) + '"');
+            }
+        }
+
+        assertThat(thread).isSorted();
+        assertThat(reader.get(comments(post) + "/" + top + "/replies?limit=10").findValuesAsText("id"))
+                .isEqualTo(thread.subList(1, thread.size()));
     }
 
     @Test
     void onlyAuthorCanEditAndOnlyWithinEditWindow() {
         String id = alice.comment(post, "tpyo");
-        String old = alice.add(
+        String old = application.add(
                 post,
                 Map.of(
                         "id",
@@ -235,7 +289,7 @@ class CommentsTest extends SingleNodeFixture {
 
     @Test
     void scoreHalvesEveryTwelveHours() {
-        String old = alice.add(
+        String old = application.add(
                 post,
                 Map.of(
                         "id",

@@ -62,8 +62,8 @@ class SpamTest extends SingleNodeFixture {
         String hidden = alice.comment(site.post(node, "another"), "hidden");
         String reply = bob.reply(post, edited, "reply");
         alice.delete(post, alice.comment(post, "deleted")).is(204);
-        String backdated =
-                spammer.add(post, Map.of("text", "backdated", "id", Site.idAt(System.currentTimeMillis() - 3_600_000)));
+        String backdated = site.as(node, name, "posts:write")
+                .add(post, Map.of("text", "backdated", "id", Site.idAt(System.currentTimeMillis() - 3_600_000)));
         spammer.edit(post, edited, "spam").is(200);
         moderator
                 .moderate(
@@ -129,7 +129,8 @@ class SpamTest extends SingleNodeFixture {
     void approvalByThePostsAuthorDoesNotSinkABackdatedComment() {
         author.call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("approve_first", true))
                 .is(200);
-        String id = spammer.add(post, Map.of("text", "spam", "id", Site.idAt(System.currentTimeMillis() - 3_600_000)));
+        String id = site.as(node, name, "posts:write")
+                .add(post, Map.of("text", "spam", "id", Site.idAt(System.currentTimeMillis() - 3_600_000)));
         author.comment(post, "later");
 
         author.moderate(post, id, "visible").is(200);

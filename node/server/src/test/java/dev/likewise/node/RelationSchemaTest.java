@@ -254,7 +254,7 @@ class RelationSchemaTest {
             });
 
             // The other user follows this one in undeclared, and therefore private, relations. A pin is the act of the
-            // post's author.
+            // post's author, and a reported text that of a reporter.
             assertThat(ofOther).containsExactlyInAnyOrder("relation:follow", "relation:follows");
             assertThat(erased.stream()
                             .map(write -> write.key()
@@ -262,7 +262,7 @@ class RelationSchemaTest {
                                     .relation()
                                     .recordType()
                                     .orElseThrow()))
-                    .containsExactlyInAnyOrderElementsOf(Stream.of(ofUser, ofOther, List.of("pin"))
+                    .containsExactlyInAnyOrderElementsOf(Stream.of(ofUser, ofOther, List.of("pin", "reported_text"))
                             .flatMap(List::stream)
                             .toList());
         }

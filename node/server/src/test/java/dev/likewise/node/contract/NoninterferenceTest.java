@@ -2,7 +2,9 @@ package dev.likewise.node.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.contract.openapi.ApiDocument;
@@ -99,7 +101,6 @@ class NoninterferenceTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Set<String> succeeded = new HashSet<>();
     private final List<String> leaks = new ArrayList<>();
-    private final long startMillis = System.currentTimeMillis();
     private Node node;
     private boolean listsNeedScope;
     private int worlds;
@@ -130,6 +131,7 @@ class NoninterferenceTest {
                 compareWrites(caller);
             }
             compareRedis();
+            compareUserExport();
             watchPushes();
         }
 
@@ -182,6 +184,29 @@ class NoninterferenceTest {
         Map<String, String> before = world.redisReplies();
         world.writeSecrets(Kind.LIKES_WRITER);
         compare(Kind.LIKES_WRITER, before, world.redisReplies());
+    }
+
+    /** The application hands the export to its user, so the user is the one who may not see the secrets. */
+    private void compareUserExport() {
+        World world = new World();
+        String comment = "/v1/posts/@open/comments/" + world.comments.get(0);
+        world.write("fay", "PUT", "/v1/me/relations/follows/@USER", "");
+        Map<String, String> before = world.export();
+        assertThat(before.get("export")).contains("first", "appealable", "@hidden");
+        assertThat(before.get("export").contains("@fay")).isEqualTo(!listsNeedScope);
+
+        world.writeSecrets(Kind.USER);
+        world.write("gus", "PUT", "/v1/me/blocked/@USER", "");
+        world.write("hal", "DELETE", "/v1/me/followers/@USER", "");
+        world.write("eve", "PUT", "/v1/me/relations/mutes/@USER", "");
+        world.write("fay", "PUT", "/v1/me/relations/follows/@USER", "");
+        world.write("MODERATOR", "PUT", "/v1/moderation/bans/@USER", "");
+        world.write("MODERATOR", "DELETE", "/v1/moderation/bans/@USER", "");
+        compare(Kind.USER, before, world.export());
+
+        String approval = "{\"status\":\"visible\",\"version\":\"" + Comment.versionOf("first") + "\"}";
+        world.write("MODERATOR", "PUT", comment + "/status", approval);
+        compare(Kind.USER, before, world.export());
     }
 
     /** Subscribes to everything, and expects no number for the hidden post or for a private relation. */
@@ -247,6 +272,7 @@ class NoninterferenceTest {
     private final class World {
         private final String prefix = "w" + (100 + worlds++) + "-";
         private final List<String> comments = new ArrayList<>();
+        private final long startMillis = System.currentTimeMillis();
         private final String visitor;
 
         World() {
@@ -437,6 +463,25 @@ class NoninterferenceTest {
             }
             String timeless = CLOCKS.matcher(text).replaceAll("").replace(prefix, "@");
             return isRead(operation) ? timeless : STAMPS.matcher(timeless).replaceAll("");
+        }
+
+        /** Returns the records of the export of the user {@code USER}, from all cells. */
+        Map<String, String> export() {
+            StringBuilder records = new StringBuilder();
+            for (Node cell : ThroughGateway.cells(node)) {
+                UserRange range = cell.cell().range();
+                String body =
+                        Json.text(Map.of("user", named("@USER"), "range_from", range.from(), "range_to", range.to()));
+                List<Map.Entry<String, String>> headers = List.of(Map.entry("Content-Type", "application/json"));
+                JsonNode page = TestJson.tree(ApiDriver.HTTP_1_1
+                        .execute(
+                                cell.adminAddress(),
+                                new ApiCase.Call(true, "POST", "", "/v1/admin/users:export", headers, body))
+                        .body());
+                assertThat(page.required("next_cursor").isNull()).isTrue();
+                records.append(page.required("records"));
+            }
+            return Map.of("export", records.toString().replace(prefix, "@"));
         }
 
         Map<String, String> redisReplies() throws IOException {

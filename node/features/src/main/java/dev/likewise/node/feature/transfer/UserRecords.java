@@ -11,17 +11,22 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.node.api.CommentIndex;
-import dev.likewise.node.config.RelationDeclaration;
+import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.service.SharedServices;
+import dev.likewise.node.service.Visibility;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Describes the registers that are about one user, for that user to read. They are the registers that the user's erasure
- * must remove, and their fields follow from the {@link Relation} schema, so a new relation needs no change here. May
- * block on disk reads.
+ * must remove, and their fields follow from the {@link Relation} schema, so a new relation needs no change here.
+ *
+ * <p>A record has what the user has written, and of other people's writes only what the API would show that user (ADR
+ * 0077). May block on disk reads.
  */
 record UserRecords(String user, SharedServices shared) {
     /**
@@ -57,6 +62,9 @@ record UserRecords(String user, SharedServices shared) {
     /** Returns the record of a register that {@link #concerns} the user, or empty if it is another person's secret. */
     Optional<UserRecord> describe(RegisterKey key, LwwRegister register) {
         Relation relation = key.subject().relation();
+        if (!(register.present() ? isKnownToUser(relation, register) : isOwnRemoval(key, register))) {
+            return Optional.empty();
+        }
         Optional<String> target = Optional.empty();
         Optional<String> by = Optional.empty();
         if (relation.subject() == IdType.USER && relation.element() == IdType.USER) {
@@ -65,15 +73,16 @@ record UserRecords(String user, SharedServices shared) {
             String actor = elementActs ? key.element() : key.subject().id();
             if (actor.equals(user)) {
                 target = Optional.of(elementActs ? key.subject().id() : key.element());
-            } else if (register.present() && isPublic(relation, actor)) {
+            } else if (isListed(relation, actor)) {
                 by = Optional.of(actor);
             } else {
                 return Optional.empty();
             }
         }
         Optional<String> comment = id(key, IdType.COMMENT_ID);
-        // The time of a reported text could identify the reporter.
-        Optional<LwwRegister> dated = Optional.of(register).filter(any -> relation != Relation.REPORTED_TEXT);
+        // Nothing else tells users when a moderator has acted, or when a follower has repeated a write.
+        Optional<LwwRegister> dated = Optional.of(register).filter(any -> relation != Relation.BAN);
+        boolean isLastWriter = by.isEmpty() && !relation.holdsComments() && relation != Relation.AUTHOR;
         return Optional.of(new UserRecord(
                 RecordType.of(key.subject())
                         .map(RecordType::label)
@@ -88,16 +97,34 @@ record UserRecords(String user, SharedServices shared) {
                         .filter(any -> register.present() && relation.payload() == Relation.Payload.KIND),
                 register.present(),
                 dated.filter(LwwRegister::present).map(held -> instant(held.since())),
-                dated.map(held -> instant(held.stamp().time())),
+                dated.filter(any -> isLastWriter)
+                        .map(held -> instant(held.stamp().time())),
                 register.present() && relation.payload() == Relation.Payload.BODY ? value(key, register) : null));
     }
 
-    private boolean isPublic(Relation relation, String actor) {
+    /** A copy of a text exists only because somebody has reported it, and the API mentions only a ban in effect. */
+    private boolean isKnownToUser(Relation relation, LwwRegister register) {
+        return relation == Relation.BAN
+                ? Ban.inEffect(register, shared.services().clock().instant()).isPresent()
+                : relation != Relation.REPORTED_TEXT;
+    }
+
+    /**
+     * A tombstone does not say who wrote it, and a block, a verdict or somebody else's erasure may have. Only the user
+     * removes a like or a similar entry from a post, until that post is erased.
+     */
+    private boolean isOwnRemoval(RegisterKey key, LwwRegister tombstone) {
+        Relation relation = key.subject().relation();
+        return relation.subject() == IdType.POST
+                && relation.access() == Relation.Access.END_USER
+                && !Erasure.erasedPredicate(shared.services().reads())
+                        .test(key, tombstone.stamp().time());
+    }
+
+    /** Whether the user, without any scope, could find an actor in their own list of a relation. */
+    private boolean isListed(Relation relation, String actor) {
         return !actor.startsWith(Relation.VISITOR_PREFIX)
-                && shared.relations()
-                        .declaration(relation)
-                        .filter(RelationDeclaration::publicList)
-                        .isPresent();
+                && shared.visibility().allows(new Caller(user, Set.of(), false), relation, Visibility.View.LIST);
     }
 
     private static Optional<String> id(RegisterKey key, IdType type) {

@@ -2801,6 +2801,7 @@ paths:
         - {}
         - adminToken: [operator]
         - adminToken: [feed]
+        - adminToken: [privacy]
       summary: Get the cell map
       description: Returns this node's copy of the map, and the range of users that the node owns.
       responses:
@@ -3457,7 +3458,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: [admin]
+        - adminToken: [privacy]
       summary: Export one user's data
       description: >-
         Returns one page of what this cell stores about a user, without other people's private data. The pages search the
@@ -3495,7 +3496,7 @@ paths:
       tags: ["Admin: data"]
       security:
         - {}
-        - adminToken: [admin]
+        - adminToken: [privacy]
       summary: Erase users and posts
       description: >-
         Asks all regions to erase up to 1,000 users and 1,000 posts. This cannot be undone. See
@@ -5137,7 +5138,9 @@ components:
           description: The id of the top-level comment; only in a reply.
           type: string
         author:
-          description: Absent if the comment is deleted, as are `text`, `version`, `likes` and `liked`.
+          description: >-
+            Absent if the comment is deleted, as are `text`, `version`, `likes` and `liked`. The moderation routes show
+            the reported author and text of a deleted comment until a moderator sets the status `deleted`.
           type: string
         text:
           $ref: "#/components/schemas/CommentText"
@@ -5201,7 +5204,9 @@ components:
           items:
             type: string
         reported_texts:
-          description: The texts that were reported since the last verdict and differ from `text`; only for moderators.
+          description: >-
+            The texts that were reported since the last verdict and differ from `text`; only for moderators. If there
+            are more, the comment stays in the queue after the verdict.
           type: array
           maxItems: 10
           items:
@@ -5243,9 +5248,10 @@ components:
     NewComment:
       description: >-
         `parent` is the comment that this one replies to; a reply to a reply is stored under the same top-level comment.
-        The timestamp in `id` may be up to one minute ahead and up to `tap-age-limit` old. Without `id`, the node
-        generates one. Use the id in the response from then on, because only callers with the scope `posts:write` keep
-        the id that they sent.
+        An `id` makes retries safe; without one, the node generates it. The node replaces a timestamp in `id` that is
+        more than a minute old or five seconds ahead, or before the parent. Use the id in the response from then on.
+        Only callers with the scope `posts:write` keep the id that they sent, unless it precedes the parent's; its
+        timestamp may be up to one minute ahead and up to `tap-age-limit` old.
       type: object
       required: [text]
       additionalProperties: false
@@ -6780,7 +6786,7 @@ components:
           type: string
         cursor:
           type: string
-          description: The `next_cursor` of the previous page.
+          description: The `next_cursor` of the previous page; absent or empty for the first.
         range_from:
           type: integer
           description: The start of the range that the caller expects this cell to own; see `GET /v1/admin/cells`.
@@ -6789,7 +6795,7 @@ components:
           description: The first position after that range.
     UserExportPage:
       type: object
-      required: [records, unreadable_rows, next_cursor]
+      required: [records, unreadable_rows, as_of, behind, lacks_writes, next_cursor]
       properties:
         records:
           type: array
@@ -6798,9 +6804,21 @@ components:
         unreadable_rows:
           type: integer
           description: The damaged rows that were skipped and may be about the user. Use another node unless it is 0.
+        as_of:
+          type: [string, "null"]
+          format: date-time
+          description: The node has the writes of all regions up to this time; null if it knows no such time.
+        behind:
+          type: array
+          description: The regions whose writes are late.
+          items:
+            type: string
+        lacks_writes:
+          type: boolean
+          description: True if writes of the last ten seconds or more may be missing. Repeat the export later.
         next_cursor:
           type: [string, "null"]
-          description: Null on the last page. It can contain other users' ids, so do not pass it on.
+          description: Null on the last page. It is valid on this node for an hour, or until the node restarts.
     UserRecord:
       type: object
       required: [type, active]
@@ -6826,7 +6844,7 @@ components:
           type: string
         active:
           type: boolean
-          description: False if it has been removed, as by an unlike, and is not yet garbage-collected.
+          description: False for an unlike, or another removal from a post, that is not yet garbage-collected.
         created_at:
           type: string
           format: date-time
@@ -6882,8 +6900,13 @@ components:
           description: Registers, counter entries, log entries and stored responses that contain the id.
     ErasureProgress:
       type: object
-      required: [erasures, waiting_for, unreachable, gone_within_ms]
+      required: [cluster, replica, erasures, waiting_for, unreachable, gone_within_ms]
       properties:
+        cluster:
+          type: string
+        replica:
+          type: string
+          description: The replica that has responded. If it changes between polls, repeat the erasure.
         erasures:
           type: array
           description: In the order of the request, users first.

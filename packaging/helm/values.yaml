@@ -212,6 +212,7 @@ networkPolicy:
   # Who may reach the public port, as in the `from` of a NetworkPolicy. Empty admits everyone.
   httpFrom: []
   # Who may reach the admin port, besides this release's jobs and, for nodes, the namespace's nodes and gateways.
+  # List Prometheus, consumers of the feed, and an application that erases accounts with the role privacy.
   adminFrom: []
   #  - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
   #    podSelector: {matchLabels: {app.kubernetes.io/name: prometheus}}

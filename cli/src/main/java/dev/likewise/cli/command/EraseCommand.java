@@ -3,7 +3,6 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
-import dev.likewise.cli.client.NodeNames;
 import dev.likewise.cli.dump.IdDamage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -166,11 +165,11 @@ public final class EraseCommand extends ClientCommand {
     protected int run(Output output) {
         List<String> ids = ids();
         CellNodes cells = admins.discoverCells(admins.onlyClient("one node accepts the request and replicates it"));
-        cells.parts().forEach(part -> output.target(NodeNames.describe(part.node())));
         boolean splitting = cells.parts().stream().anyMatch(CellNodes.Part::splitting);
         boolean ofUsers = posts.isEmpty();
         Erasure erasure = ofUsers ? new Erasure(cells, ids, List.of()) : new Erasure(cells, List.of(), ids);
         Progress before = erasure.progress();
+        erasure.targets().forEach(output::target);
         String what = describeData(before) + " of " + Text.count(ids.size(), ofUsers ? "user" : "post");
         List<String> unknown = IntStream.range(0, ids.size())
                 .filter(i -> isUnknown(before.erasures().get(i)))
@@ -262,8 +261,8 @@ public final class EraseCommand extends ClientCommand {
                 Math.ceil(requests.goneWithinMs() / (double) Duration.ofDays(1).toMillis()));
         output.line("Logs, feeds and files retain the erased ids for up to " + Text.count(days, "day")
                 + (requests.hasEnded() ? "" : " after that") + ". Backups retain them until you delete them.");
-        output.line("To verify the erasure after that, run this with one --admin per node: " + Shell.program()
-                + " cluster audit " + audit);
+        output.line("To verify the erasure after that, run this as an administrator, with one --admin per node: "
+                + Shell.program() + " cluster audit " + audit);
     }
 
     private static Map<String, Object> json(Progress before, Progress after, boolean dryRun) {

@@ -45,7 +45,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -220,32 +219,42 @@ public final class ExportCommand extends ClientCommand {
 
     private String nameAndWarnIfBehind(CellNodes.Part part, Output output) {
         NodeResponse<NodeStatus> status = part.node().status();
-        String name = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
-        asOf = asOf.flatMap(others -> status.value().asOf().map(own -> Collections.min(List.of(others, own))));
+        String name = nameOf(status, part);
         if (status.value().lacksWrites()) {
-            List<String> regions = status.value().behind();
-            isBehind = true;
-            output.warning(name + " is missing recent taps from "
-                    + (regions.isEmpty() ? "another node" : String.join(", ", regions))
-                    + ", so the export will not include them");
+            warnOfMissingWrites(name, status.value().behind(), output);
         }
         return name;
+    }
+
+    private static String nameOf(NodeResponse<?> response, CellNodes.Part part) {
+        return response.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
+    }
+
+    private void warnOfMissingWrites(String name, List<String> regions, Output output) {
+        isBehind = true;
+        output.warning(name + " is missing recent taps from "
+                + (regions.isEmpty() ? "another node" : String.join(", ", regions))
+                + ", so the export will not include them");
     }
 
     /** Writes one record per line. An export that fails halfway is not valid JSON, even on standard output. */
     private int forUser(String id, Instant begun, Output output) {
         CellNodes cells = admins.discoverCells(admins.onlyClient("one node knows all cells"));
-        String names = cells.parts().stream()
-                .map(part -> nameAndWarnIfBehind(part, output))
-                .collect(Collectors.joining(", "));
+        Set<String> names = new LinkedHashSet<>();
         ExportedUser done = write(begun, out -> {
-            out.append("{\"user\":" + TextNode.valueOf(id) + ",\"as_of\":"
-                    + asOf.map(time -> "\"" + Text.time(time) + "\"").orElse("null") + ",\"records\":[");
+            out.append("{\"user\":" + TextNode.valueOf(id) + ",\"records\":[");
             for (CellNodes.Part part : cells.parts()) {
                 Optional<String> cursor = Optional.empty();
                 do {
                     Optional<String> after = cursor;
-                    CellNodes.UserPage page = withRetries(() -> part.exportUser(id, after), false, output);
+                    NodeResponse<CellNodes.UserPage> response =
+                            withRetries(() -> part.exportUser(id, after), false, output);
+                    CellNodes.UserPage page = response.value();
+                    names.add(nameOf(response, part));
+                    asOf = asOf.flatMap(others -> page.asOf().map(own -> Collections.min(List.of(others, own))));
+                    if (page.lacksWrites() && !isBehind) {
+                        warnOfMissingWrites(nameOf(response, part), page.behind(), output);
+                    }
                     for (String record : page.records()) {
                         out.append(lines++ == 0 ? "\n" : ",\n").append(record);
                     }
@@ -254,17 +263,17 @@ public final class ExportCommand extends ClientCommand {
                 } while (cursor.isPresent());
             }
             boolean complete = skipped == 0 && !isBehind;
-            out.append("\n],\"complete\":" + complete + "}\n");
+            String time = asOf.map(known -> "\"" + Text.time(known) + "\"").orElse("null");
+            out.append("\n],\"as_of\":" + time + ",\"complete\":" + complete + "}\n");
             return new ExportedUser(file.toString(), lines, complete);
         });
-        report(done, "exported " + Text.count(lines, "record") + " from " + names, output);
+        report(done, "exported " + Text.count(lines, "record") + " from " + String.join(", ", names), output);
         if (lines == 0) {
             output.warning("nothing is stored about this user: check for a typo, because ids are case-sensitive");
         }
         if (isBehind) {
             throw new Failure(
-                    ExitCode.NO,
-                    "the export may be incomplete: repeat it when 'likewise status' reports no node as unreachable or behind");
+                    ExitCode.NO, "the export may be incomplete: repeat it when no node is unreachable or behind");
         }
         return ExitCode.OK;
     }

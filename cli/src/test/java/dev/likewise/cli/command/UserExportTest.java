@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.local.Forum;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.client.Admin;
 import dev.likewise.client.AdminClient;
 import dev.likewise.client.CellNodes;
 import dev.likewise.crdt.RegisterKey;
@@ -19,15 +20,20 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.http.auth.AdminCredentials;
 import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.http.server.Role;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +64,7 @@ class UserExportTest {
         List<String> records = new ArrayList<>();
         for (JsonNode record : document.required("records")) {
             assertThat(record.has("changed_at"))
-                    .isEqualTo(!record.get("type").asText().equals("reported_text"));
+                    .isEqualTo(!record.get("type").asText().equals("comment") && !record.has("by"));
             records.add(((ObjectNode) record)
                     .remove(List.of("created_at", "changed_at"))
                     .toString()
@@ -123,8 +129,6 @@ class UserExportTest {
                             String.format(comment, "p1", own, "'schön'"),
                             String.format(comment, "p1", reply, "'a reply','parent':'" + other + "'"),
                             String.format(comment, "p3", blocked, "'unwelcome'"),
-                            "{'type':'reported_text','post':'p1','comment':'" + own
-                                    + "','active':true,'value':{'text':'schön'}}",
                             "{'type':'report','post':'p1','comment':'" + other
                                     + "','active':true,'value':{'reason':'rude'}}",
                             "{'type':'adopted','visitor':'" + visitor + "','active':true}",
@@ -132,6 +136,72 @@ class UserExportTest {
                             "{'type':'relation:mutes','target':'cy','active':true}",
                             "{'type':'relation:follows','target':'bob','active':true}",
                             "{'type':'relation:follows','by':'dan','active':true}");
+        }
+    }
+
+    @Test
+    void exportHasNoRemovalThatABlockOrAnotherErasureWrote() throws IOException {
+        try (Forum forum = new Forum(Forum.config("c", "us", dir).with("relation", "follows"))) {
+            forum.call("ann", "PUT /v1/me/relations/follows/blocker");
+            forum.call("blocker", "PUT /v1/me/blocked/ann");
+            forum.call("ann", "PUT /v1/me/blocked/erased");
+            forum.call("ann", "POST /v1/posts/erased/likes");
+            forum.call("ann", "POST /v1/posts/kept/likes");
+            forum.call("ann", "DELETE /v1/posts/kept/likes");
+            try (AdminClient admin = AdminClient.builder(adminUrl(forum.node())).build()) {
+                admin.erase(List.of("erased"), List.of("erased"));
+            }
+
+            assertThat(export(forum.node())).containsExactly("{'type':'like','post':'kept','active':false}");
+        }
+    }
+
+    @Test
+    void privacyCredentialExportsAndErasesInAllCellsAndDoesNothingElse() throws IOException {
+        Path credentials = dir.resolve("credentials");
+        String token = AdminCredentials.add(credentials, "shop", Role.PRIVACY, Instant.EPOCH);
+        String tokenFile = Files.writeString(dir.resolve("token"), token).toString();
+        Path gatewayToken = Files.writeString(
+                dir.resolve("gateway"), AdminCredentials.add(credentials, "gw", Role.GATEWAY, Instant.EPOCH));
+        try (TestCells cells = new TestCells(dir)) {
+            List<Node> nodes = Stream.of("a", "b")
+                    .map(cell -> cells.cell(
+                                    cell, config -> config.with("admin-credentials-file", credentials.toString()), "eu")
+                            .get("eu"))
+                    .toList();
+            var gateway = cells.gateway(cells.config("eu")
+                    .with("admin-credentials-file", credentials.toString())
+                    .with("cell-token-file", gatewayToken.toString()));
+            for (String user : List.of("ann", "bob")) {
+                RegisterKey like = RegisterKey.like("p", user);
+                nodes.stream()
+                        .filter(node -> node.cell().range().contains(like))
+                        .forEach(node -> write(node, true, like));
+            }
+            Function<String, CommandRun> asShop =
+                    line -> CommandRun.withNodes((line + " --admin-token-file " + tokenFile).split(" "));
+            String atNode = " --admin " + adminUrl(nodes.get(0));
+
+            await().until(() -> asShop.apply("export --user ann" + atNode).exitCode() == 0);
+            assertThat(asShop.apply("export --user ann" + atNode).out()).contains("\"post\":\"p\"");
+            CommandRun erased = asShop.apply("erase --user ann --yes" + atNode);
+            assertThat(erased.exitCode()).as(erased.err()).isZero();
+            assertThat(erased.out() + erased.err()).contains("cell b, node eu/", "removed 1 like");
+            try (AdminClient shop = AdminClient.builder(adminUrl(nodes.get(1)))
+                    .token(() -> token)
+                    .build()) {
+                assertThat(shop.exportUser("bob").records()).hasSize(1);
+                assertThat(shop.erase(List.of("bob"), List.of("p"))).hasSize(2);
+                assertThat(shop.exportUser("bob")).isEqualTo(new Admin.UserExport(List.of(), true));
+            }
+
+            for (String other : List.of("export", "status", "cluster members", "cluster audit")) {
+                assertThat(asShop.apply(other + atNode).err()).as(other).contains("has the role privacy");
+            }
+            assertThat(asShop.apply("erase --user cy --yes --admin 127.0.0.1:"
+                                    + gateway.adminAddress().getPort())
+                            .err())
+                    .contains("this is a gateway", "such as " + adminUrl(nodes.get(0)));
         }
     }
 
@@ -157,8 +227,11 @@ class UserExportTest {
                 CellNodes.Part whole =
                         CellNodes.discover(admin, url -> admin).parts().get(0);
                 Optional<String> cursor =
-                        whole.exportUser("ann", Optional.empty()).nextCursor();
-                assertThat(cursor).isPresent();
+                        whole.exportUser("ann", Optional.empty()).value().nextCursor();
+                assertThat(cursor.orElseThrow())
+                        .as("a cursor names no register")
+                        .matches("[0-9a-f-]{36}");
+                assertThatThrownBy(() -> whole.exportUser("bob", cursor)).hasMessageContaining("start again");
                 await().untilAsserted(() -> admin.startSplit("b", List.of(adminUrl(b))));
                 await().pollInSameThread().until(() -> {
                     for (Node node : List.of(a, b)) {

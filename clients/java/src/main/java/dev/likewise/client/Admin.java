@@ -388,6 +388,14 @@ public final class Admin {
         }
     }
 
+    /**
+     * One user's data.
+     *
+     * @param records JSON objects, as {@code docs/openapi.yaml} describes them for {@code /v1/admin/users:export}
+     * @param complete false if a node lacked recent writes of another one, or had unreadable rows
+     */
+    public record UserExport(List<String> records, boolean complete) {}
+
     /** A ban from comments, which has no end if {@code until} is empty. */
     public record Ban(String user, Instant at, Optional<Instant> until) {}
 

@@ -20,6 +20,7 @@ import dev.likewise.client.Admin.SavedWrites;
 import dev.likewise.client.Admin.ServerStatus;
 import dev.likewise.client.Admin.Split;
 import dev.likewise.client.Admin.Stats;
+import dev.likewise.client.Admin.UserExport;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -132,7 +133,7 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Permanently erases users and posts in all cells, and waits until every node has the removals on
      * its disk, which usually takes 5 to 15 seconds. Other cells are called at their URLs in the cell map, with the same
-     * token. Revoke the users' tokens first, and repeat a call that has failed.
+     * token, for which the role {@code privacy} suffices. Revoke the users' tokens first, and repeat a call that has failed.
      *
      * @return the erasure proofs in the given order, users first
      * @throws UnavailableException if a cell is unreachable, in which case nothing was erased
@@ -140,9 +141,35 @@ public final class AdminClient implements AutoCloseable {
      *     for example because a region is down or a cell has split
      */
     public List<String> erase(List<String> users, List<String> posts) {
+        return inAllCells(cells -> new Erasure(cells, users, posts).complete(port.timeout()));
+    }
+
+    /**
+     * Returns what all cells store about a user, for that user to read. It finds the cells as {@link #erase} does.
+     *
+     * @throws UnavailableException if a cell is unreachable
+     */
+    public UserExport exportUser(String user) {
+        return inAllCells(cells -> {
+            List<String> records = new ArrayList<>();
+            boolean complete = true;
+            for (CellNodes.Part part : cells.parts()) {
+                Optional<String> cursor = Optional.empty();
+                do {
+                    CellNodes.UserPage page = part.exportUser(user, cursor).value();
+                    records.addAll(page.records());
+                    complete &= page.unreadableRows() == 0 && !page.lacksWrites();
+                    cursor = page.nextCursor();
+                } while (cursor.isPresent());
+            }
+            return new UserExport(records, complete);
+        });
+    }
+
+    private <T> T inAllCells(Function<CellNodes, T> operation) {
         NodeResponse<Cells> own = cells();
         if (!own.value().outdated().isEmpty()) {
-            // Erasing a restored copy would leave the live data in place.
+            // A restored copy is not the live data.
             throw unavailable(url() + ": " + own.value().outdated());
         }
         List<AdminClient> opened = new ArrayList<>();
@@ -152,8 +179,7 @@ public final class AdminClient implements AutoCloseable {
             return node;
         };
         try {
-            return new Erasure(CellNodes.discover(connect.apply(url()), own, connect), users, posts)
-                    .complete(port.timeout());
+            return operation.apply(CellNodes.discover(connect.apply(url()), own, connect));
         } catch (LikewiseException e) {
             throw port.exceptions().apply(e);
         } finally {

@@ -7,6 +7,7 @@ import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.UserRange;
 import java.net.ConnectException;
 import java.net.URI;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,18 +44,19 @@ public record CellNodes(List<Part> parts) {
          *
          * @param cursor empty for the first page
          */
-        public UserPage exportUser(String user, Optional<String> cursor) {
+        public NodeResponse<UserPage> exportUser(String user, Optional<String> cursor) {
             Map<String, Object> body = new LinkedHashMap<>(
                     Map.of("user", Request.checkId("user", user), "range_from", range.from(), "range_to", range.to()));
             cursor.ifPresent(text -> body.put("cursor", text));
-            return node.port
-                    .call(
-                            Request.read("POST", "/v1/admin/users:export").json(body),
-                            json -> new UserPage(
-                                    Json.map(json.required("records"), JsonNode::toString),
-                                    json.required("unreadable_rows").longValue(),
-                                    Optional.ofNullable(json.path("next_cursor").textValue())))
-                    .value();
+            return node.port.call(
+                    Request.read("POST", "/v1/admin/users:export").json(body),
+                    json -> new UserPage(
+                            Json.map(json.required("records"), JsonNode::toString),
+                            json.required("unreadable_rows").longValue(),
+                            Optional.ofNullable(json.path("as_of").textValue()).map(Instant::parse),
+                            Json.list(json.required("behind"), String.class),
+                            json.required("lacks_writes").booleanValue(),
+                            Optional.ofNullable(json.path("next_cursor").textValue())));
         }
     }
 
@@ -63,9 +65,18 @@ public record CellNodes(List<Part> parts) {
      *
      * @param records JSON objects, as {@code docs/openapi.yaml} describes them for {@code /v1/admin/users:export}
      * @param unreadableRows the number of damaged rows that may be about the user
+     * @param asOf the node has the writes of all regions up to this time; empty if it knows no such time
+     * @param behind the regions whose writes are late
+     * @param lacksWrites whether some member's writes of the last ten seconds or more may be missing
      * @param nextCursor empty on the last page
      */
-    public record UserPage(List<String> records, long unreadableRows, Optional<String> nextCursor) {}
+    public record UserPage(
+            List<String> records,
+            long unreadableRows,
+            Optional<Instant> asOf,
+            List<String> behind,
+            boolean lacksWrites,
+            Optional<String> nextCursor) {}
 
     private record Candidate(AdminClient node, NodeResponse<Cells> response) {}
 

@@ -5,6 +5,7 @@ import dev.likewise.client.Admin.ErasureState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -71,6 +72,10 @@ public final class Erasure {
     private final CellNodes cells;
     private final List<String> users;
     private final List<String> posts;
+
+    /** The last response from the node of each cell. */
+    private final Map<CellNodes.Part, NodeResponse<Progress>> latest = new LinkedHashMap<>();
+
     private List<String> acceptedBy = List.of();
     private boolean hasBegun;
 
@@ -95,8 +100,18 @@ public final class Erasure {
 
     /** Stores the requests durably, after which the nodes remove the data in the background. */
     public void begin() {
-        acceptedBy = replicas();
         submit(false);
+        acceptedBy = replicas();
+    }
+
+    /** Describes the nodes that have responded, such as {@code cluster prod, cell a, node us/us-1 at http://us-1:7080}. */
+    public List<String> targets() {
+        List<String> targets = new ArrayList<>();
+        latest.forEach((part, response) -> targets.add("cluster "
+                + response.body().path("cluster").asText()
+                + (part.cell().isEmpty() ? "" : ", cell " + part.cell())
+                + ", node " + response.label() + " at " + response.url()));
+        return targets;
     }
 
     /** Returns whether a node may have lost its request with its disk. Check this after the last poll. */
@@ -138,8 +153,8 @@ public final class Erasure {
     }
 
     private List<String> replicas() {
-        return cells.parts().stream()
-                .map(part -> part.node().status().value().replica())
+        return latest.values().stream()
+                .map(response -> response.body().path("replica").asText())
                 .toList();
     }
 
@@ -179,11 +194,9 @@ public final class Erasure {
                 cell.range().to(),
                 "dry_run",
                 dryRun);
-        Progress progress = cell.node()
-                .port
-                .call(AdminClient.post("erasures", body), Progress.class)
-                .value();
+        NodeResponse<Progress> response = cell.node().port.call(AdminClient.post("erasures", body), Progress.class);
+        latest.put(cell, response);
         hasBegun |= !dryRun;
-        return progress;
+        return response.value();
     }
 }

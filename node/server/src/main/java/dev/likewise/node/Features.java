@@ -185,7 +185,7 @@ public final class Features {
                 Optional<Faults> faults,
                 Map<String, String> config) {
             return List.of(
-                    new ErasureFeature(erasures, cell),
+                    new ErasureFeature(erasures, cell, view),
                     new CellRoutes(cell, services.pool()),
                     new SplitRoutes(splits),
                     new ProcessRoutes(services, scraper, config),

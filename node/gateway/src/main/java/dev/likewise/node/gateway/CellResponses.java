@@ -6,7 +6,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.cells.link.ForwardedTaps;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Route;
 import dev.likewise.node.telemetry.RequestContext;
 import java.util.List;
 import java.util.Optional;
@@ -99,14 +98,5 @@ public final class CellResponses {
     /** Returns a future that completes after a delay, on a thread that must not be blocked. */
     static CompletableFuture<Void> delay(long millis) {
         return new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
-    }
-
-    /** Returns a route that rejects each request, for paths that only a node can serve. */
-    public static Route nodeOnly() {
-        return (request, responder) -> {
-            throw new ServiceException(
-                    ErrorCode.NOT_FOUND,
-                    "this is a gateway: ask the admin port of a node; 'likewise status' lists the nodes");
-        };
     }
 }

@@ -8,7 +8,6 @@ import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.transfer.DumpLine;
-import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.testing.FakeAudits;
 import dev.likewise.node.testing.MemoryNode;
 import dev.likewise.node.testing.NodeFixtures;
@@ -285,8 +284,7 @@ final class AdminCases {
                 export.named("a page with every kind of record")
                         .on(TestNodes::withFollows)
                         .after(NodeFixtures::everyKindOfUserRecord)
-                        .sendingJson("{\"user\":\"u1\",\"range_from\":0,\"range_to\":4294967296,\"cursor\":\""
-                                + new Cursor("user export").encode(MemoryNode.SELF + "\nu1", new byte[] {'0'}) + "\"}"),
+                        .sendingJson("{\"user\":\"u1\",\"range_from\":0,\"range_to\":4294967296,\"cursor\":\"\"}"),
                 export.named("an export of a user with a foreign cursor")
                         .sendingJson("{\"user\":\"u1\",\"cursor\":\"abc\"}")
                         .rejectedFor("cursor"),

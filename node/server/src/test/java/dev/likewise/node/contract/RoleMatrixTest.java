@@ -127,7 +127,8 @@ class RoleMatrixTest {
     @Test
     void theIdentityProviderGrantsOnlyModerationAndTheFeed() {
         Map.of(
-                        "admin operator metrics gateway moderator feed users:act likes:batch inspect", declaredFor(),
+                        "admin operator metrics gateway moderator feed privacy users:act likes:batch inspect",
+                                declaredFor(),
                         "moderate", declaredFor(Role.MODERATOR),
                         "events:read", declaredFor(Role.FEED))
                 .forEach((scopes, expected) -> assertThat(
@@ -144,6 +145,14 @@ class RoleMatrixTest {
         assertThat(routes.stream().filter(spec -> spec.roles().contains(Role.GATEWAY)))
                 .extracting(RouteSpec::template)
                 .isSubsetOf("/v1/admin/gateway");
+    }
+
+    @Test
+    void privacyOnlyErasesExportsOneUserAndFindsTheCells() {
+        assertThat(allowedWith(Optional.of(token(Role.PRIVACY)), 403))
+                .filteredOn(route -> !declaredFor().contains(route))
+                .containsExactlyInAnyOrder(
+                        "POST /v1/admin/erasures", "POST /v1/admin/users:export", "GET /v1/admin/cells");
     }
 
     @Test

@@ -1,7 +1,9 @@
 package dev.likewise.node.feature.erasure;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.host.Feature;
@@ -23,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The admin routes that erase users and posts. Ids are sent only in request bodies, because proxies log paths. */
-public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature {
+public record ErasureFeature(Erasures erasures, OwnCell cell, NodeView view) implements Feature {
     private static final String USERS = "users";
     private static final String PROOFS = "proofs";
 
@@ -36,13 +38,17 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
         }
     }
 
+    /** Names the node, so that the caller needs no other route to notice that it was replaced between two polls. */
+    private record EraseResponse(
+            String cluster, String replica, @JsonUnwrapped Erasures.ErasureRequests progress) {}
+
     private record ProofsBody(List<String> proofs, boolean scrub) {}
 
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures", this::erase)
-                        .allow(Role.ADMIN),
+                        .allow(Role.PRIVACY),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures:audit", this::audit)
                         .allow(Role.ADMIN));
     }
@@ -79,7 +85,9 @@ public record ErasureFeature(Erasures erasures, OwnCell cell) implements Feature
         // The log outlives the data, so it has only the proofs.
         request.audit(Map.of(PROOFS, all.stream().map(Erasure::proof).toList(), "dry_run", body.dryRun()));
         requireRightCell(cell, body.rangeFrom(), body.rangeTo(), "erase");
-        CompletionStage<?> result = body.dryRun() ? erasures.status(all) : erasures.erase(all);
+        CompletionStage<?> result = (body.dryRun() ? erasures.status(all) : erasures.erase(all))
+                .thenApply(progress ->
+                        new EraseResponse(view.cluster(), view.self().toString(), progress));
         result.whenComplete((response, failure) -> responder.guard(() -> {
             // The cell may have split while the request was waiting.
             requireRightCell(cell, body.rangeFrom(), body.rangeTo(), "erase");

@@ -1,10 +1,9 @@
 package dev.likewise.node.feature.transfer;
 
-import dev.likewise.crdt.Ids;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.EventLog;
@@ -15,7 +14,6 @@ import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.erasure.ErasureFeature;
 import dev.likewise.node.feature.transfer.UserRecords.UserRecord;
 import dev.likewise.node.host.Feature;
-import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
@@ -27,23 +25,39 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * {@code POST /v1/admin/users:export}: one page of what this cell stores about a user. The id is in the body, because
  * proxies log paths. The pages cover the whole store, because no index has a user's unlikes or adopted visitors.
  */
-public record UserExportRoute(EventLog log, SharedServices shared, OwnCell cell, NodeView view)
-        implements Feature, Route {
-    private static final Cursor CURSORS = new Cursor("user export");
+public final class UserExportRoute implements Feature, Route {
+    private static final Duration LAG_MAX = Duration.ofSeconds(10);
+    private static final int CURSORS_MAX = 10_000;
+    private static final Duration CURSOR_LIFETIME = Duration.ofHours(1);
     private static final int ROWS_PER_READ = 1_000;
     private static final int READS_PER_PAGE = 50;
     /** A page ends after the read with which it reaches this many records. */
     private static final int RECORDS_PER_PAGE = 200;
+
+    private final EventLog log;
+    private final SharedServices shared;
+    private final OwnCell cell;
+    private final NodeView view;
+
+    /** A position is the key of anybody's register. In a cursor, it would let the caller list the store. */
+    private final Cache<CursorOfUser, Position> positions = Caffeine.newBuilder()
+            .maximumSize(CURSORS_MAX)
+            .expireAfterWrite(CURSOR_LIFETIME)
+            .executor(Runnable::run)
+            .build();
 
     record ExportBody(String user, Optional<String> cursor, Optional<Long> rangeFrom, Optional<Long> rangeTo) {
         ExportBody {
@@ -51,37 +65,34 @@ public record UserExportRoute(EventLog log, SharedServices shared, OwnCell cell,
         }
     }
 
-    /** @param unreadableRows the skipped rows that may be about the user */
-    private record Page(List<UserRecord> records, long unreadableRows, Optional<String> nextCursor) {}
+    /**
+     * @param unreadableRows the skipped rows that may be about the user
+     * @param lacksWrites whether some member's recent writes may be missing, as during an outage
+     */
+    private record Page(
+            List<UserRecord> records,
+            long unreadableRows,
+            Optional<Instant> asOf,
+            Set<String> behind,
+            boolean lacksWrites,
+            Optional<String> nextCursor) {}
 
-    private record Position(int shard, Optional<RegisterKey> after) {
-        /** Separates the parts with a newline, which no id can contain. */
-        byte[] encode() {
-            return Ids.utf8(shard
-                    + after.map(key -> "\n" + key.subject().relation().id() + "\n"
-                                    + key.subject().qualifiedId() + "\n" + key.element())
-                            .orElse(""));
-        }
+    private record Position(int shard, Optional<RegisterKey> after) {}
 
-        static Optional<Position> decode(byte[] bytes) {
-            String[] parts = new String(bytes, StandardCharsets.UTF_8).split("\n", 4);
-            try {
-                Optional<RegisterKey> after = parts.length < 4
-                        ? Optional.empty()
-                        : Optional.of(new RegisterKey(Subject.decode(Integer.parseInt(parts[1]), parts[2]), parts[3]));
-                return Optional.of(new Position(Integer.parseInt(parts[0]), after))
-                        .filter(at -> at.shard >= 0);
-            } catch (IllegalArgumentException forged) {
-                return Optional.empty();
-            }
-        }
+    private record CursorOfUser(String cursor, String user) {}
+
+    public UserExportRoute(EventLog log, SharedServices shared, OwnCell cell, NodeView view) {
+        this.log = log;
+        this.shared = shared;
+        this.cell = cell;
+        this.view = view;
     }
 
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(shared.services()
                 .afterInitialSync(
-                        RouteSpec.query("/v1/admin/users:export", this).allow(Role.ADMIN)));
+                        RouteSpec.query("/v1/admin/users:export", this).allow(Role.PRIVACY)));
     }
 
     @Override
@@ -103,14 +114,20 @@ public record UserExportRoute(EventLog log, SharedServices shared, OwnCell cell,
         if (reader.isPending()) {
             throw new ServiceException(ErrorCode.NOT_READABLE, "this node is merging a snapshot; use another node");
         }
-        // Another replica may lack what this one had, and the other way around.
-        String list = view.self() + "\n" + body.user();
+        NodeView.Freshness freshness = view.freshness();
+        boolean lacksWrites = !freshness.behind().isEmpty()
+                || freshness
+                        .asOf()
+                        .plus(LAG_MAX)
+                        .isBefore(shared.services().clock().instant());
         Position at = body.cursor()
-                .map(text -> CURSORS.open(list, text)
-                        .flatMap(Position::decode)
-                        .orElseThrow(() -> ServiceException.field(
-                                "cursor",
-                                "cursor: not from this node for this user (expected: a next_cursor; or start again)")))
+                .filter(text -> !text.isEmpty())
+                .map(
+                        text -> Optional.ofNullable(positions.getIfPresent(new CursorOfUser(text, body.user())))
+                                .orElseThrow(
+                                        () -> ServiceException.field(
+                                                "cursor",
+                                                "cursor: expired, or not from this node for this user (expected: a next_cursor; or start again)")))
                 .orElse(new Position(0, Optional.empty()));
         UserRecords user = new UserRecords(body.user(), shared);
         List<UserRecord> records = new ArrayList<>();
@@ -130,15 +147,16 @@ public record UserExportRoute(EventLog log, SharedServices shared, OwnCell cell,
         long unreadable = reader.skipped().stream()
                 .filter(row -> row.key().map(key -> mayConcern(user, key)).orElse(true))
                 .count();
-        return new Page(
-                records,
-                unreadable,
-                at.shard < shards ? Optional.of(CURSORS.encode(list, at.encode())) : Optional.empty());
+        Optional<String> next = Optional.empty();
+        if (at.shard < shards) {
+            next = Optional.of(UUID.randomUUID().toString());
+            positions.put(new CursorOfUser(next.get(), body.user()), at);
+        }
+        return new Page(records, unreadable, freshness.knownAsOf(), freshness.behind(), lacksWrites, next);
     }
 
     /** The author of a text is not in its key. */
     private static boolean mayConcern(UserRecords user, RegisterKey key) {
-        Relation relation = key.subject().relation();
-        return relation.holdsComments() || relation == Relation.REPORTED_TEXT || user.concerns(key, LwwRegister.NEVER);
+        return key.subject().relation().holdsComments() || user.concerns(key, LwwRegister.NEVER);
     }
 }

@@ -20,6 +20,8 @@ public enum Role {
     FEED("events:read", "events:everything"),
     /** Opens the link over which a gateway serves its clients. */
     GATEWAY,
+    /** Erases users and posts, and exports one user at a time. It reads the cell map to find their data. */
+    PRIVACY,
     /** Copies the store. */
     BACKUP,
     /** Does everything. */

@@ -26,7 +26,8 @@ public record CellRoutes(OwnCell cell, ReadPool pool) implements Feature {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(
-                RouteSpec.show("/v1/admin/cells", () -> CellStatus.of(cell)).allow(Role.OPERATOR, Role.FEED),
+                RouteSpec.show("/v1/admin/cells", () -> CellStatus.of(cell))
+                        .allow(Role.OPERATOR, Role.FEED, Role.PRIVACY),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/cells/{cell}/urls", this::changeUrls)
                         .allow(Role.ADMIN));
     }

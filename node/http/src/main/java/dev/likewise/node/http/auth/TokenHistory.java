@@ -48,7 +48,7 @@ public final class TokenHistory {
         }
         synchronized (this) {
             values.addAll(needed);
-            values.stream().limit(Math.max(0, values.size() - VALUES_MAX)).forEach(values::remove);
+            values().subList(0, Math.max(0, values.size() - VALUES_MAX)).forEach(values::remove);
         }
         listener.run();
     }

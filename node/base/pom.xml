@@ -123,7 +123,6 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
-      <scope>runtime</scope>
       <exclusions>
         <exclusion>
           <groupId>io.opentelemetry</groupId>

@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.likewise.common.HostPort.ListenException;
+import dev.likewise.common.HttpProxy;
 import dev.likewise.common.ProtectedFiles;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.ApiSettings;
@@ -124,8 +125,9 @@ public final class Preflight {
 
     /** @param data the data directory of a node */
     static void requireKeys(ApiSettings api, Optional<Path> data) throws IOException {
+        HttpProxy.allowCredentialsForTunnels();
         Auth.requireReadable(api.auth(), data);
-        FilterHook.validateTokenFile(api.comments());
+        FilterHook.validate(api.comments());
         for (Optional<TlsFiles> tls : List.of(api.tls().http(), api.tls().admin())) {
             if (tls.isPresent()) {
                 Tls.requireUsable(tls.get());

@@ -1,8 +1,8 @@
 package dev.likewise.cli.consumer.archive;
 
-import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.common.HttpProxy;
 import dev.likewise.common.HttpUrl;
 import dev.likewise.common.Units;
 import java.io.IOException;
@@ -83,7 +83,7 @@ public final class ArchiveOptions {
                             Optional.ofNullable(region),
                             pathStyle,
                             trust.withPublicAuthorities(),
-                            HttpProxy.forServer(server, environment)),
+                            HttpProxy.forServer(server, environment, Failure::usage)),
                     environment);
         } catch (IOException e) {
             throw unusable(what, location, e);

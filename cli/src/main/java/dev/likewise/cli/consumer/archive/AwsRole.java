@@ -1,7 +1,7 @@
 package dev.likewise.cli.consumer.archive;
 
-import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.common.HttpProxy;
 import dev.likewise.common.HttpUrl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,7 +87,7 @@ public final class AwsRole implements AutoCloseable {
 
     private AwsCredentialsProvider assume(Supplier<AwsCredentialsProvider> source, String settings) {
         URI service = tokenService();
-        Optional<HttpProxy> proxy = HttpProxy.forServer(service, environment);
+        Optional<HttpProxy> proxy = HttpProxy.forServer(service, environment, Failure::usage);
         http = () -> Bucket.http(server.trust(), proxy);
         added.put(SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(), Http.class.getName());
         // Without a region, the SDK would send the token to Amazon even if another endpoint is set.

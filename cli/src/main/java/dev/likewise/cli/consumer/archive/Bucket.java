@@ -1,8 +1,8 @@
 package dev.likewise.cli.consumer.archive;
 
-import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.common.ConnectionFailure;
+import dev.likewise.common.HttpProxy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -3,11 +3,9 @@ package dev.likewise.cli.consumer.notify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
-import java.net.InetSocketAddress;
-import java.net.ProxySelector;
+import dev.likewise.common.HttpProxy;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
@@ -70,9 +68,7 @@ final class Webhook implements Channel {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(endpoint.trust().context());
-        endpoint.proxy()
-                .map(proxy -> ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())))
-                .ifPresent(builder::proxy);
+        endpoint.proxy().map(HttpProxy::selector).ifPresent(builder::proxy);
         this.client = builder.build();
         this.secrets = secrets;
         this.clock = clock;

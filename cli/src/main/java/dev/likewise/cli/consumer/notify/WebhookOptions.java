@@ -1,18 +1,15 @@
 package dev.likewise.cli.consumer.notify;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.likewise.cli.base.ClientCommand;
-import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.common.HttpProxy;
 import dev.likewise.common.HttpUrl;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -53,7 +50,7 @@ final class WebhookOptions {
             throw Failure.usage("--webhook: contains credentials, which other users of this machine can read: put an"
                     + " Authorization header into --webhook-headers-file");
         }
-        Optional<HttpProxy> proxy = HttpProxy.forServer(receiver, environment);
+        Optional<HttpProxy> proxy = HttpProxy.forServer(receiver, environment, Failure::usage);
         proxy.ifPresent(HttpProxy::enableAuthentication);
         HttpRequest.Builder request = HttpRequest.newBuilder(receiver);
         if (headersFile != null) {
@@ -62,8 +59,7 @@ final class WebhookOptions {
         if (request.build().headers().firstValue("User-Agent").isEmpty()) {
             request.header("User-Agent", "likewise");
         }
-        proxy.flatMap(HttpProxy::credentials)
-                .ifPresent(credentials -> request.setHeader("Proxy-Authorization", basic(credentials)));
+        proxy.ifPresent(chosen -> chosen.headers().forEach(request::setHeader));
         return new Webhook(
                 new Webhook.Endpoint(request, trust.withPublicAuthorities(), proxy),
                 Webhook.secrets(secretFile),
@@ -91,10 +87,5 @@ final class WebhookOptions {
         }
         throw Failure.usage("--webhook-headers-file: invalid header (expected: 'Name: value' in ASCII, and not a header"
                 + " that the command sets itself, such as Host, Content-Type or webhook-id)");
-    }
-
-    private static String basic(String credentials) {
-        String pair = credentials.contains(":") ? credentials : credentials + ":";
-        return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
     }
 }

@@ -42,8 +42,6 @@ public record ApiSettings(
     /** The default values: loopback addresses, no authentication and no rate limits. */
     public static final ApiSettings DEFAULT = SettingValues.defaults(ApiSettings.class);
 
-    private static final String LOOPBACK = "localhost|127(\\.[0-9]{1,3}){3}|\\[::1]";
-
     /**
      * Validates the constraints between these settings.
      *
@@ -116,9 +114,10 @@ public record ApiSettings(
             String url = values.effective().get(name);
             values.require(name, () -> HttpUrl.forLibrary(url, "an https URL"));
             values.require(
-                    url.startsWith("https:") || URI.create(url).getHost().matches(LOOPBACK) || ports.insecure(),
+                    JwtSettings.isProtected(URI.create(url)) || ports.insecure(),
                     name,
-                    "an https URL, because anyone on the network could replace the keys; or --insecure");
+                    "an https URL, because anyone on the way could replace the keys; http needs a private address, a"
+                            + " host name without dots, or one that ends in .svc, .local or .internal");
         });
         values.require(
                 jwt.providerSetting().isPresent() || jwt.caFile().isEmpty(),

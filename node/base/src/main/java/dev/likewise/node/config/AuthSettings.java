@@ -4,9 +4,16 @@ import static dev.likewise.node.config.Agreement.CONTENT;
 import static dev.likewise.node.config.Agreement.LOCAL;
 import static dev.likewise.node.config.Agreement.VALUE;
 
+import dev.likewise.common.AddressBlock;
+import dev.likewise.common.HostPort;
+import dev.likewise.common.HttpUrl;
+import java.net.InetAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * How callers are authenticated, and what they may see.
@@ -102,7 +109,8 @@ public record AuthSettings(
                     pattern = "https?://[!-~&&[^@#]]{1,1000}|disabled",
                     expected = "an https URL without a password, or disabled",
                     help = "The URL of the identity provider's JWK set, if it has no discovery document. disabled turns"
-                            + " discovery off. A URL requires jwt-issuer and jwt-audience.")
+                            + " discovery off. A URL requires jwt-issuer and jwt-audience, and may use http inside a private"
+                            + " network.")
             Optional<String> jwksUrl,
 
             @Setting(
@@ -138,6 +146,26 @@ public record AuthSettings(
 
         /** The name of the cache file in a node's data directory. */
         public static final String OWN_CACHE = "provider-keys";
+
+        /** Names that public DNS does not resolve. */
+        private static final Pattern PRIVATE_NAME =
+                Pattern.compile("(?i)[a-z][a-z0-9-]*|.+\\.(svc|local|internal)\\.?");
+
+        private static final List<AddressBlock> PRIVATE_BLOCKS = Stream.of(
+                        "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")
+                .map(AddressBlock::parse)
+                .toList();
+
+        /** Whether keys from this URL either have TLS or do not cross the internet. Makes no DNS lookup. */
+        public static boolean isProtected(URI uri) {
+            HttpUrl url = HttpUrl.parse(uri.toString());
+            InetAddress address = AddressBlock.address(url.host());
+            return url.tls()
+                    || HostPort.isLoopback(uri.getHost())
+                    || (address == null
+                            ? PRIVATE_NAME.matcher(url.host()).matches()
+                            : PRIVATE_BLOCKS.stream().anyMatch(block -> block.contains(address)));
+        }
 
         /** Returns the name of the setting that leads to the identity provider's keys; empty if none are fetched. */
         public Optional<String> providerSetting() {

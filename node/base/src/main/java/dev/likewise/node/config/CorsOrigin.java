@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.AddressBlock;
 import dev.likewise.common.HostPort;
 import io.netty.util.NetUtil;
 import java.net.IDN;

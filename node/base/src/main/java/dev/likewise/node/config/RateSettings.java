@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import static dev.likewise.node.config.Agreement.LOCAL;
 
+import dev.likewise.common.AddressBlock;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import dev.likewise.common.AddressBlock;
 import dev.likewise.common.HostPort;
 import dev.likewise.common.Units;
 import java.lang.reflect.ParameterizedType;

@@ -1,5 +1,6 @@
 package dev.likewise.node.telemetry;
 
+import dev.likewise.common.HttpProxy;
 import dev.likewise.replication.proto.RequestOrigin;
 import io.github.bucket4j.Bucket;
 import io.opentelemetry.api.common.AttributeKey;
@@ -10,11 +11,16 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporterBuilder;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import io.opentelemetry.sdk.common.Clock;
+import io.opentelemetry.sdk.common.export.ProxyOptions;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.resources.ResourceBuilder;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -117,9 +123,14 @@ public final class Tracing implements Monitored, AutoCloseable {
                     + " or OTEL_TRACES_EXPORTER=none");
         }
         try {
+            Optional<HttpProxy> proxy = endpoint.filter(url -> url.matches("(?i)https?://.*"))
+                    .map(URI::create)
+                    .filter(url -> url.getHost() != null)
+                    .flatMap(url -> HttpProxy.forServer(url, System.getenv(), IllegalArgumentException::new));
             return new Tracing(AutoConfiguredOpenTelemetrySdk.builder()
                     .addPropertiesCustomizer(given -> ONLY_TRACES)
                     .addResourceCustomizer((given, properties) -> withDefaults(given, resource))
+                    .addSpanExporterCustomizer((exporter, properties) -> withProxy(exporter, proxy))
                     .disableShutdownHook()
                     .build()
                     .getOpenTelemetrySdk());
@@ -129,6 +140,17 @@ public final class Tracing implements Monitored, AutoCloseable {
                     String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("header")
                             ? "OTEL_EXPORTER_OTLP_HEADERS is not valid (expected: NAME=VALUE,NAME=VALUE)"
                             : "an OTEL_* variable cannot be used: " + e.getMessage());
+        }
+    }
+
+    private static SpanExporter withProxy(SpanExporter exporter, Optional<HttpProxy> proxy) {
+        if (proxy.isEmpty()) {
+            return exporter;
+        }
+        try (exporter) {
+            OtlpHttpSpanExporterBuilder builder = ((OtlpHttpSpanExporter) exporter).toBuilder();
+            proxy.get().headers().forEach(builder::addHeader);
+            return builder.setProxy(ProxyOptions.create(proxy.get().selector())).build();
         }
     }
 

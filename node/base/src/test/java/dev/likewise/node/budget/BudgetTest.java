@@ -2,8 +2,8 @@ package dev.likewise.node.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.common.AddressBlock;
 import dev.likewise.node.budget.Budget.Lease;
-import dev.likewise.node.config.AddressBlock;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

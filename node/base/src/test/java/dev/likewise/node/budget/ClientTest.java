@@ -2,7 +2,7 @@ package dev.likewise.node.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.config.AddressBlock;
+import dev.likewise.common.AddressBlock;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.junit.jupiter.params.ParameterizedTest;

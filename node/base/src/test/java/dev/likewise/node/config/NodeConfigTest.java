@@ -301,12 +301,23 @@ class NodeConfigTest {
     }
 
     @Test
-    void providerKeysNeedTlsExceptOnLoopback() {
+    void providerKeysNeedTlsExceptInsideAPrivateNetwork() {
         NodeConfig config = NodeConfig.of("c", "eu", "eu-1", dir)
                 .with(Map.of("jwt-issuer", "http://localhost:8180/realms/shop", "jwt-audience", "likes"));
 
         for (String setting : List.of("jwt-issuer", "jwt-jwks-url")) {
-            for (String url : List.of("http://id.example", "http://127.0.0.1.example", "http://localhost.example")) {
+            for (String host :
+                    List.of("keycloak:8080", "id.auth.svc", "id.auth.svc.cluster.local", "10.1.2.3", "[fd00::1]")) {
+                assertThat(config.with(setting, "http://" + host).effective()).containsEntry(setting, "http://" + host);
+            }
+            for (String url : List.of(
+                    "http://id.example",
+                    "http://127.0.0.1.example",
+                    "http://localhost.example",
+                    "http://id.svc.example",
+                    "http://172.32.0.1",
+                    "http://134744072",
+                    "http://[2001:db8::1]")) {
                 assertThatIllegalArgumentException()
                         .isThrownBy(() -> config.with(setting, url))
                         .withMessageStartingWith(setting + ": " + url + " (expected: an https URL, because");

@@ -1,6 +1,6 @@
 package dev.likewise.node.testing;
 
-import dev.likewise.node.config.AddressBlock;
+import dev.likewise.common.AddressBlock;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.ApiSettings.LiveSettings;
 import dev.likewise.node.config.ApiSettings.PortSettings;

@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.common.ConnectionFailure;
+import dev.likewise.common.HttpProxy;
 import dev.likewise.common.ProtectedFiles;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
@@ -107,25 +108,35 @@ public final class FilterHook implements AutoCloseable {
             template = null;
             return;
         }
+        Optional<HttpProxy> proxy = proxy(settings);
         template = HttpRequest.newBuilder(URI.create(settings.filterUrl().get()))
                 .header("Content-Type", "application/json");
         if (settings.filterTokenFile().isPresent()) {
             template.header(
                     "Authorization", authorization(settings.filterTokenFile().get()));
         }
-        client = HttpClient.newBuilder()
+        proxy.ifPresent(chosen -> chosen.headers().forEach(template::header));
+        HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofMillis(timeoutMillis))
-                .executor(threads)
-                .build();
+                .executor(threads);
+        proxy.map(HttpProxy::selector).ifPresent(builder::proxy);
+        client = builder.build();
+    }
+
+    private static Optional<HttpProxy> proxy(CommentSettings settings) throws IOException {
+        return HttpProxy.forServer(URI.create(settings.filterUrl().orElseThrow()), System.getenv(), IOException::new);
     }
 
     /**
-     * Validates the token file, so that a misconfiguration is reported before anything starts. Blocks.
+     * Validates the token file and the proxy, so that a misconfiguration is reported before anything starts. Blocks.
      *
-     * @throws IOException if a token file is configured but unreadable or malformed
+     * @throws IOException if either is configured but unusable
      */
-    public static void validateTokenFile(CommentSettings settings) throws IOException {
+    public static void validate(CommentSettings settings) throws IOException {
+        if (settings.filterUrl().isPresent()) {
+            proxy(settings);
+        }
         if (settings.filterTokenFile().isPresent()) {
             authorization(settings.filterTokenFile().get());
         }

@@ -4,12 +4,12 @@ import static dev.likewise.node.testing.TestSettings.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.likewise.common.AddressBlock;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.ShedReason;
-import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.RateSettings;

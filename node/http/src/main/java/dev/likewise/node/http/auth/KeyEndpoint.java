@@ -9,6 +9,7 @@ import com.nimbusds.jose.jwk.source.JWKSetCacheRefreshEvaluator;
 import com.nimbusds.jose.jwk.source.JWKSetSource;
 import com.nimbusds.jose.proc.SecurityContext;
 import dev.likewise.common.ConnectionFailure;
+import dev.likewise.common.HttpProxy;
 import dev.likewise.common.HttpUrl;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.json.Json;
@@ -24,6 +25,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +49,10 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
     private static final int BYTES_MAX = 512 << 10;
 
     private final JwtSettings settings;
-    private final HttpClient client;
+    private final Optional<SSLContext> tls;
+
+    /** The discovery document and the keys may be on different hosts, of which only one needs a proxy. */
+    private final Map<Optional<HttpProxy>, HttpClient> clients = new HashMap<>();
 
     /** The result of the last discovery; {@code null} after a failure. */
     private URI discovered;
@@ -59,12 +64,17 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
     /** @throws IOException if {@code jwt-ca-file} cannot be used */
     KeyEndpoint(JwtSettings settings) throws IOException {
         this.settings = settings;
+        this.tls = tls(settings);
+    }
+
+    private HttpClient newClient(Optional<HttpProxy> proxy) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(TIMEOUT)
                 .followRedirects(HttpClient.Redirect.NORMAL);
-        tls(settings).ifPresent(builder::sslContext);
-        client = builder.build();
+        tls.ifPresent(builder::sslContext);
+        proxy.map(HttpProxy::selector).ifPresent(builder::proxy);
+        return builder.build();
     }
 
     /** Reads {@code jwt-ca-file}, if it is set. Blocks. */
@@ -137,7 +147,9 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
                                 + ": set jwt-issuer to exactly the iss of your tokens");
             }
             URI keys = HttpUrl.forLibrary(metadata.jwksUri(), "a URL");
-            if (!keys.getScheme().equalsIgnoreCase("https") && url().getScheme().equalsIgnoreCase("https")) {
+            boolean losesTls = url().getScheme().equalsIgnoreCase("https")
+                    && !keys.getScheme().equalsIgnoreCase("https");
+            if (losesTls || (JwtSettings.isProtected(url()) && !JwtSettings.isProtected(keys))) {
                 throw failure(url(), "publishes its keys without TLS: set jwt-jwks-url to their HTTPS URL");
             }
             return keys;
@@ -175,12 +187,17 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
     }
 
     private byte[] get(URI url) throws KeySourceException {
-        HttpRequest request = HttpRequest.newBuilder(url)
+        Optional<HttpProxy> proxy = proxy(url);
+        HttpRequest.Builder request = HttpRequest.newBuilder(url)
                 .header("Accept", "application/json, application/jwk-set+json")
-                .header("Cache-Control", "no-cache")
-                .build();
+                .header("Cache-Control", "no-cache");
+        proxy.ifPresent(chosen -> chosen.headers().forEach(request::header));
         try {
-            return BoundedCalls.send(client, request, BYTES_MAX, TIMEOUT.toMillis())
+            return BoundedCalls.send(
+                            clients.computeIfAbsent(proxy, this::newClient),
+                            request.build(),
+                            BYTES_MAX,
+                            TIMEOUT.toMillis())
                     .get();
         } catch (ExecutionException e) {
             ConnectionFailure cause = ConnectionFailure.of(e);
@@ -189,11 +206,19 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
                     : cause.reason().equals("status 404")
                             ? "correct the URL"
                             : cause.kind().remedy();
-            throw failure(url, "cannot be fetched (" + cause.reason() + "): " + remedy);
+            String route = proxy.map(chosen -> " through the proxy " + chosen).orElse("");
+            throw failure(
+                    url,
+                    "cannot be fetched" + route + " (" + cause.reason() + "): " + remedy
+                            + (proxy.isPresent() ? ", or list the host in NO_PROXY" : ""));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw failure(url, "cannot be fetched during shutdown");
         }
+    }
+
+    private Optional<HttpProxy> proxy(URI url) throws KeySourceException {
+        return HttpProxy.forServer(url, System.getenv(), issue -> failure(url, "cannot be fetched: " + issue));
     }
 
     private KeySourceException failure(URI url, String issue) {
@@ -215,6 +240,6 @@ final class KeyEndpoint implements JWKSetSource<SecurityContext> {
 
     @Override
     public void close() {
-        // The client closes its connections when it is garbage collected.
+        // A client closes its connections when it is garbage collected.
     }
 }

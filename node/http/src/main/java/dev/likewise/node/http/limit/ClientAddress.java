@@ -1,7 +1,7 @@
 package dev.likewise.node.http.limit;
 
+import dev.likewise.common.AddressBlock;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.http.server.HeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;

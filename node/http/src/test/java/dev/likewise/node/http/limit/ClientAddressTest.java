@@ -2,7 +2,7 @@ package dev.likewise.node.http.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.config.AddressBlock;
+import dev.likewise.common.AddressBlock;
 import dev.likewise.node.config.NodeConfig;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.net.InetAddress;

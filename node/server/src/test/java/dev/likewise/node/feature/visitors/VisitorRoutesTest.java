@@ -5,12 +5,12 @@ import static dev.likewise.node.contract.VisitorCases.VISITOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.AddressBlock;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes.SubmitResult;
-import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.RateSettings;

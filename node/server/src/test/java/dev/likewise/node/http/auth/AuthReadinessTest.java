@@ -344,6 +344,15 @@ class AuthReadinessTest {
     }
 
     @Test
+    void privateProviderCannotSendTheNodeToPublicKeysWithoutTls() {
+        pages.put(
+                "/shop" + DISCOVERY, Json.text(Map.of("issuer", base + "/shop", "jwks_uri", "http://id.invalid/keys")));
+        restart(Kind.NODE, Map.of());
+
+        assertThat(readiness().body()).contains("publishes its keys without TLS");
+    }
+
+    @Test
     void issuerOfOwnTokensNeedsDiscoveryTurnedOff() throws IOException {
         settings.putAll(Map.of("jwt-issuer", base + "/own", "jwt-secret-file", file("secret", TestTokens.SECRET)));
         restart(Kind.NODE, Map.of());

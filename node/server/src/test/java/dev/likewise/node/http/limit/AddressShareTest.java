@@ -3,10 +3,10 @@ package dev.likewise.node.http.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.common.AddressBlock;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
-import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.Limits;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.testing.Http2Client;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import com.sun.net.httpserver.HttpServer;
+import dev.likewise.common.AddressBlock;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Writes;
-import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.RateSettings;
 import dev.likewise.node.contract.CommentCases;

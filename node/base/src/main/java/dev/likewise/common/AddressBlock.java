@@ -1,4 +1,4 @@
-package dev.likewise.node.config;
+package dev.likewise.common;
 
 import io.netty.util.NetUtil;
 import java.math.BigInteger;

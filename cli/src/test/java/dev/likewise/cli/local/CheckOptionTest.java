@@ -87,8 +87,8 @@ class CheckOptionTest {
         "settings, --config KEYS/settings",
         "secret, --jwt-secret-file KEYS/secret",
         "jwks, --jwt-audience a --jwt-jwks-file KEYS/jwks",
-        "ca, --jwt-audience a --jwt-jwks-url https://127.0.0.1:1 --jwt-ca-file KEYS/ca",
-        "secret, --jwt-audience a --jwt-jwks-url https://127.0.0.1:1 --jwt-cache-file KEYS/secret",
+        "ca, --jwt-audience a --jwt-issuer https://127.0.0.1:1 --jwt-ca-file KEYS/ca",
+        "secret, --jwt-audience a --jwt-issuer https://127.0.0.1:1 --jwt-cache-file KEYS/secret",
         "secret, --auth visitor --visitor-key-file KEYS/secret",
         "credentials, --admin-credentials-file KEYS/credentials",
         "secret, --filter-url http://127.0.0.1:1 --filter-token-file KEYS/secret",
@@ -165,7 +165,7 @@ class CheckOptionTest {
 
         for (String command : List.of(NODE, GATEWAY)) {
             CommandRun check = CommandRun.of(words(command + provider + " --check"));
-            assertThat(check.exitCode()).isEqualTo(ExitCode.USAGE);
+            assertThat(check.exitCode()).isEqualTo(ExitCode.TEMPORARY);
             assertThat(check.err()).contains("jwt-issuer", "connection refused");
         }
     }

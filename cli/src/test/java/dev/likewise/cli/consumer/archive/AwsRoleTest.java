@@ -164,7 +164,10 @@ class AwsRoleTest {
         String closed = "127.0.0.1:" + FreePorts.next();
 
         assertThat(list(s3.endpoint(), "AWS_ROLE_ARN", ROLE, "AWS_WEB_IDENTITY_TOKEN_FILE", tokenFile("other")))
-                .contains("the role could not be assumed (", "must match configured OpenID Client ID", "check AWS_ROLE_ARN");
+                .contains(
+                        "the role could not be assumed (",
+                        "must match configured OpenID Client ID",
+                        "check AWS_ROLE_ARN");
         assertThat(list(s3.endpoint(), "AWS_ROLE_ARN", ROLE, "AWS_WEB_IDENTITY_TOKEN_FILE", dir + "/missing"))
                 .contains("the role could not be assumed (", dir + "/missing");
         assertThat(list(

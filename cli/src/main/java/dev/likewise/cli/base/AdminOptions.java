@@ -5,6 +5,7 @@ import dev.likewise.client.AdminClient;
 import dev.likewise.client.CellNodes;
 import dev.likewise.client.NodeBuilder;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +96,20 @@ public final class AdminOptions {
                     + " characters (expected: at least " + LENGTH_MIN + ")");
         }
         return token;
+    }
+
+    /** Returns the given options that another command needs to reach an admin port, each after a space. */
+    public String accessOptions() {
+        return option("--admin-token-file", tokenFile) + option("--ca-file", ClientCommand.of(mixee).trustOption.file);
+    }
+
+    private static String option(String name, Path file) {
+        // A pipe cannot be read again.
+        if (file == null || !Files.isRegularFile(file)) {
+            return "";
+        }
+        String path = file.toString();
+        return " " + name + " " + (path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'");
     }
 
     private boolean isChosen() {

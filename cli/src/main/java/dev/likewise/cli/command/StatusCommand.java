@@ -297,7 +297,7 @@ public final class StatusCommand extends ClientCommand {
                 "");
     }
 
-    private static int one(NodeSnapshot seen, Output output) {
+    private int one(NodeSnapshot seen, Output output) {
         NodeStatus status = seen.status();
         if (output.isJson()) {
             output.json(seen.json());
@@ -320,7 +320,7 @@ public final class StatusCommand extends ClientCommand {
      *
      * @param reached the replicas that responded to this command; steps that would retire them are omitted
      */
-    private static void print(Health health, Set<String> reached, Output output) {
+    private void print(Health health, Set<String> reached, Output output) {
         output.verdict(health.level() == Level.HEALTHY, Text.printable(health.headline()));
         output.line(Text.printable(health.data() + " ("
                 + Text.count(health.nodes().size(), "node") + ", seen from " + health.seenBy() + ")"));
@@ -330,7 +330,8 @@ public final class StatusCommand extends ClientCommand {
             List<String> lines = new ArrayList<>(List.of(issue.detail(), issue.data(), issue.advice()));
             for (Step step : issue.steps()) {
                 if (reached.stream().noneMatch(step.command()::contains)) {
-                    lines.addAll(List.of(step.what(), "    " + step.command()));
+                    String options = step.command().contains(" --admin ") ? admins.accessOptions() : "";
+                    lines.addAll(List.of(step.what(), "    " + step.command() + options));
                 }
             }
             health.nodes().stream()
@@ -345,7 +346,7 @@ public final class StatusCommand extends ClientCommand {
     /**
      * Prints one report for each side of a network partition, since a report covers all nodes that its author reaches.
      */
-    private static void printEachSide(List<Health> healths, Set<String> reached, Output output) {
+    private void printEachSide(List<Health> healths, Set<String> reached, Output output) {
         Set<String> covered = new HashSet<>();
         for (Health health : healths) {
             List<String> reporting = health.nodes().stream()

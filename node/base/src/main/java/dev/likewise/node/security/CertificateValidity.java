@@ -49,7 +49,8 @@ public record CertificateValidity(PemFile file, Instant from, Instant until) imp
         Instant now = check.now();
         if (isExpiring(now)) {
             String path = Formats.path(file.path());
-            Step verify = check.machine().shell("check the new file:", "openssl x509 -noout -enddate -in " + path);
+            Step verify = check.machine()
+                    .shell("check the new file:", Formats.asOwnUser("openssl x509 -noout -enddate -in " + path));
             long left = Duration.between(now, until).toSeconds();
             String detail = path + (now.isAfter(until) ? " expired at " : " expires at ") + until + ".";
             check.raise(

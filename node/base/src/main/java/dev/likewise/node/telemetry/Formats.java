@@ -64,4 +64,14 @@ public final class Formats {
     public static String program() {
         return quoted(System.getProperty("likewise.program", "likewise"));
     }
+
+    /** Returns whether this is the main process of a systemd service. */
+    public static boolean isSystemdService() {
+        return Long.toString(ProcessHandle.current().pid()).equals(System.getenv("SYSTEMD_EXEC_PID"));
+    }
+
+    /** Lets a command read this process's files. A service has its own user, under which nobody logs in. */
+    public static String asOwnUser(String command) {
+        return isSystemdService() ? "sudo -u " + quoted(System.getProperty("user.name")) + " " + command : command;
+    }
 }

@@ -91,12 +91,15 @@ public final class HealthCheck {
     }
 
     public Step diskSpaceStep() {
-        return machine.shell("check what is using the space:", "df -h " + data + " && du -sh " + data + "/*");
+        return machine.shell(
+                "check what is using the space:",
+                Formats.asOwnUser("df -h " + data) + " && " + Formats.asOwnUser("du -h -d 1 " + data));
     }
 
     public Step diskErrorStep() {
         return machine.shell(
-                "check whether the disk is read-only or broken:", "findmnt -T " + data + "; sudo dmesg | tail");
+                "check whether the disk is read-only or broken:",
+                Formats.asOwnUser("findmnt -T " + data) + "; sudo dmesg | tail");
     }
 
     public Step clockStep() {
@@ -109,7 +112,8 @@ public final class HealthCheck {
 
     /** Returns steps that show the modification time and permissions of key files, but never their content. */
     public List<Step> keyFileSteps(Stream<Path> files) {
-        return files.map(file -> machine.shell("check when the file was changed:", "ls -lL " + Formats.path(file)))
+        return files.map(file -> machine.shell(
+                        "check when the file was changed:", Formats.asOwnUser("ls -lL " + Formats.path(file))))
                 .toList();
     }
 }

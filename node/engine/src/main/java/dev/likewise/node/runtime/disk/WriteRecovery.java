@@ -148,7 +148,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     private List<Step> remedy(String name, HealthCheck check) {
         Path dir = home.files().quarantineDir(name);
         Machine machine = check.machine();
-        String salvage = Formats.program() + " salvage --data " + check.data();
+        String salvage = Formats.asOwnUser(Formats.program() + " salvage --data " + check.data());
         List<Step> steps = new ArrayList<>(List.of(machine.shell("list the quarantined stores:", salvage)));
         if (home.files().unrecovered().contains(name)) {
             return steps;
@@ -156,7 +156,8 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
         if (QuarantinedStore.hasOwnRemovals(dir)) {
             steps.add(machine.shell(
                     "to keep the removals, stop it and run this as its user:",
-                    Formats.program() + " restore " + Formats.path(dir) + " --data " + check.data()));
+                    Formats.asOwnUser(
+                            Formats.program() + " restore " + Formats.path(dir) + " --data " + check.data())));
             steps.add(machine.start());
             return steps;
         }
@@ -166,7 +167,8 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 .filter(report -> report.unreplicated() > 0)
                 .ifPresent(report -> steps.add(machine.shell(
                         "accept these writes, although users may have removed some elsewhere:",
-                        machine.command("import " + Formats.path(report.unreplicatedFile()) + force))));
+                        (Formats.isSystemdService() ? "sudo -E " : "")
+                                + machine.command("import " + Formats.path(report.unreplicatedFile()) + force))));
         steps.add(machine.shell(
                 "once you need nothing else from it, remove the store:",
                 salvage + " --remove " + Formats.quoted(dir.getFileName())));

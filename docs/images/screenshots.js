@@ -63,7 +63,7 @@ const SCENES = {
     await page.close();
   },
 
-  operator: ({ us }) => shoot("operator", us.admin, { ready: ".summary[data-level=healthy]", waitMs: 45_000 }),
+  operator: ({ us }) => shoot("operator", us.admin, { ready: ".summary[data-level=healthy]", waitMs: 45_000, height: 840 }),
 
   async "operator-failure"({ us, ap }) {
     const fault = (...flags) => ["us", "eu"].forEach((peer) => likewise("fault", peer, ...flags, "--admin", ap.admin));

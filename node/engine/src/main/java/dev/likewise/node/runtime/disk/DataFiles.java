@@ -50,6 +50,7 @@ public final class DataFiles {
     static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
     private static final String JOINING = "joining";
     private static final String BACKED_UP = "backed-up";
+    private static final String EXPECTED = "expected";
     private static final String RESTORING = "restoring";
     static final String DOWNLOAD = "restoring.download";
     private static final String SPARE = ".copy";
@@ -150,8 +151,13 @@ public final class DataFiles {
         return read(BACKED_UP).map(lines -> lines.isEmpty() ? Instant.EPOCH : Instant.parse(lines.get(0)));
     }
 
-    void markBackedUp(Instant at) {
-        write(BACKED_UP, List.of(at.toString()));
+    /** Returns whether {@link #backedUp} is the time of a backup, rather than the time since which one is expected. */
+    boolean hasBackup() {
+        return read(BACKED_UP).filter(lines -> !lines.contains(EXPECTED)).isPresent();
+    }
+
+    void markBackedUp(Instant at, boolean exists) {
+        write(BACKED_UP, exists ? List.of(at.toString()) : List.of(at.toString(), EXPECTED));
     }
 
     /** This file exists from the first to the last step of a restore. */

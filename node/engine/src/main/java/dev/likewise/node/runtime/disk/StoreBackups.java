@@ -74,6 +74,8 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     /** The time of the newest backup, or before the first, the time since which one is expected. */
     private volatile Optional<Instant> newest;
 
+    private volatile boolean hasBackup;
+
     // Only the worker uses these.
     private Optional<Backup> offered = Optional.empty();
     private long lastReadTicks;
@@ -101,10 +103,11 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
         this.clock = clock;
         this.ticks = ticks;
         this.newest = files.backedUp();
+        this.hasBackup = files.hasBackup();
         this.failure = new LastFailure(files, "backup");
         this.watchClient = worker.repeatOnDemand(Duration.ofSeconds(1), () -> isOfferedUnlessIdle(IDLE_MAX));
         if (ageLimitMillis > 0 && newest.isEmpty()) {
-            countAgeFrom(clock.instant().truncatedTo(ChronoUnit.MILLIS));
+            countAgeFrom(clock.instant().truncatedTo(ChronoUnit.MILLIS), false);
         }
     }
 
@@ -112,6 +115,8 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
     public void writeMetrics(MetricWriter out) {
         out.gauge("likewise_backup_failed", "1 if the last backup failed, was rejected or was interrupted, else 0.")
                 .is(failure().isPresent() ? 1 : 0);
+        out.gauge("likewise_backup_succeeded", "1 if any backup has reached its destination, else 0.")
+                .is(hasBackup ? 1 : 0);
         newest.ifPresent(at -> out.gauge(
                         "likewise_backup_age_seconds",
                         "Age of the newest backup that has reached its destination. Before the first, the time since"
@@ -249,17 +254,18 @@ public final class StoreBackups implements Backups, Monitored, AutoCloseable {
             failure.succeed();
             if (!superseded) {
                 // The clock of another node may be ahead.
-                countAgeFrom(at.isAfter(now) ? now : at);
+                countAgeFrom(at.isAfter(now) ? now : at, true);
             }
         } else if (!superseded) {
             fail(reason.get());
         }
     }
 
-    private void countAgeFrom(Instant at) {
+    private void countAgeFrom(Instant at, boolean isBackup) {
+        hasBackup = isBackup;
         newest = Optional.of(at);
         try {
-            files.markBackedUp(at);
+            files.markBackedUp(at, isBackup);
         } catch (UncheckedIOException e) {
             LOG.warn("cannot save the time of the last backup: {}", Trees.reason(e.getCause()));
         }

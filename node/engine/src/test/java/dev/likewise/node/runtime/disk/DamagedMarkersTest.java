@@ -44,7 +44,7 @@ class DamagedMarkersTest {
     void damageToBothCopiesFallsBackToTheSafeSide(FileDamage damage) throws IOException {
         DataFiles files = new DataFiles(dir);
         files.markJoining();
-        files.markBackedUp(Instant.now());
+        files.markBackedUp(Instant.now(), true);
         files.markUnrecovered("0a");
         files.write(Rebootstrap.FILE, List.of("eu/eu-1/0a"));
         Files.createDirectories(files.quarantineDir("0a").resolve("db"));

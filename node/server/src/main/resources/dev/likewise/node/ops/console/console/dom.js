@@ -103,7 +103,7 @@ export function clock(ms) {
 
 export function bytes(n) {
   if (n < 1000) return Math.round(n) + "\u00a0B";
-  const [unit, size] = [["kB", 1e3], ["MB", 1e6], ["GB", 1e9]].findLast(([, least]) => n >= least);
+  const [unit, size] = [["kB", 1e3], ["MB", 1e6], ["GB", 1e9], ["TB", 1e12]].findLast(([, least]) => n >= least);
   return (n / size).toFixed(1) + "\u00a0" + unit;
 }
 

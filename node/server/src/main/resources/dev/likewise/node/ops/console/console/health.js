@@ -1,7 +1,20 @@
 // The health of the whole cluster. The node evaluates it and provides the text, which this module only displays.
-import { attribute, fill, h, plural, table, text, timeOfDay } from "./dom.js";
+import { attribute, duration, fill, h, plural, table, text, timeOfDay } from "./dom.js";
 
 const SIGNS = { healthy: "\u2713", warning: "!", critical: "!!", lost: "?" };
+
+/** Capitalizes a summary. A node's name must keep its case. */
+export const sentence = (words) => (/^[^ ]+\//.test(words) ? "Node " + words : words[0].toUpperCase() + words.slice(1));
+
+/** The rows that say when each certificate of a process expires. */
+export function certificateRows(metrics) {
+  const ports = { "tls-cert-file": "Public", "admin-tls-cert-file": "Admin", "gossip-tls-cert-file": "Gossip" };
+  const rows = metrics.all("likewise_certificate_remaining_seconds").map(({ labels, value }) => [
+    `${ports[labels.setting] ?? labels.setting} certificate`,
+    value > 0 ? "expires in " + duration(1000 * value) : { text: `expired ${duration(-1000 * value)} ago`, className: "bad" },
+  ]);
+  return rows.length ? rows : [["Certificates", "none"]];
+}
 
 export function makeHealth() {
   const sign = h("span", { className: "mark", ariaHidden: "true" });
@@ -48,6 +61,8 @@ export function makeHealth() {
   return {
     element: h("div", { className: "health" }, summary, list),
     nodes: nodes.element,
+    say,
+    showIssues,
     show(health) {
       say(health.level, health.headline, health.danger, health.data, `${plural(health.nodes.length, "node")}, seen from ${health.seen_by} at ${timeOfDay(Date.now())}`);
       showIssues(health.issues);
@@ -57,7 +72,7 @@ export function makeHealth() {
     showLost(last, { since, why }) {
       const name = last?.seen_by ?? "This node";
       const others = last?.nodes.filter((each) => each.node !== name && each.admin) ?? [];
-      say("lost", `${name} is not responding`, "", "The state of the cluster is unknown here.", `Since ${timeOfDay(since)}: ${why}. This page keeps retrying.`);
+      say("lost", sentence(`${name} is not responding`), "", "The state of the cluster is unknown here.", `Since ${timeOfDay(since)}: ${why}. This page keeps retrying.`);
       showIssues([
         {
           level: "critical",
@@ -86,7 +101,7 @@ function makeCard({ alert, steps, runbook: page }) {
     show(issue) {
       attribute(element, "data-level", issue.level);
       attribute(parts.data, "data-danger", issue.danger ?? "");
-      Object.entries(parts).forEach(([name, part]) => text(part, issue[name] ?? ""));
+      Object.entries(parts).forEach(([name, part]) => text(part, name === "summary" ? sentence(issue.summary) : (issue[name] ?? "")));
     },
   };
 }

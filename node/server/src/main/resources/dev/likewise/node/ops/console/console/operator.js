@@ -1,6 +1,6 @@
 // The page on a node's admin port: first the health of the whole cluster, then the details of this node.
 import { bytes, disks, fill, h, duration, masthead, number, plural, table, text } from "./dom.js";
-import { makeHealth } from "./health.js";
+import { certificateRows, makeHealth } from "./health.js";
 import { makeHot } from "./hot.js";
 import { Metrics } from "./metrics.js";
 import { clientFor, every, id } from "./net.js";
@@ -94,6 +94,18 @@ function makeBar(settings) {
 /** Formats counts by name, without the zeros: "2 active, 1 away". */
 const counts = (byName) => Object.entries(byName).filter(([, n]) => n > 0).map(([name, n]) => `${number(n)} ${name}`).join(", ") || "none";
 
+function diskUse() {
+  const [size, free, needed] = ["size", "free", "free_min"].map((name) => metrics.sum(`likewise_disk_${name}_bytes`));
+  if (!size) return "unknown";
+  return { text: `${Math.round(100 * (1 - free / size))}% used, ${bytes(free)} free`, className: free < needed ? "bad" : "" };
+}
+
+function lastBackup() {
+  const [succeeded, failed, age, limit] = ["succeeded", "failed", "age_seconds", "age_limit_seconds"].map((name) => metrics.sum("likewise_backup_" + name));
+  const when = !succeeded ? "never" : age === Infinity ? "unknown" : duration(1000 * Math.max(0, age)) + " ago";
+  return { text: failed ? when + "; the last attempt failed" : when, className: failed || age > limit ? "bad" : "" };
+}
+
 function makeFacts() {
   const facts = table("This node", ["Property", "Value"]);
   facts.element.classList.add("facts");
@@ -104,6 +116,9 @@ function makeFacts() {
       const linked = linkedTo(peers);
       const away = members.filter((member) => stateOf(member, status.replica, linked) === "away").length;
       fill(facts.body, [
+        ["Disk", diskUse()],
+        ["Last backup", lastBackup()],
+        ...certificateRows(metrics),
         ["Replica", status.replica],
         ["Version", status.version],
         ["Uptime", duration(status.uptime_ms)],

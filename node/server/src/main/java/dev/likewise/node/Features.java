@@ -224,6 +224,7 @@ public final class Features {
                 new GatewayChanges(cells, services),
                 new GatewayTokenHistory(cells, services),
                 new ProcessRoutes(services, scraper, config.effective()),
+                StaticFiles.forGatewayOperators(),
                 new GatewayAdminFeature(() -> client.status(services))));
         localServers.ifPresent(all -> features.add(StaticFiles.forDevelopment(Console.CELLS, all)));
         return features;

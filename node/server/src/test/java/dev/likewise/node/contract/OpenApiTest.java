@@ -133,6 +133,7 @@ class OpenApiTest {
         try (RunningNode running = new RunningNode()) {
             Set<String> open = names(running.http.routes(Feature::routes).toList());
             open.removeAll(names(ApiReference.ROUTES));
+            open.removeAll(names(Console.PUBLIC_RUNBOOKS));
             assertThat(documented(false)).isEqualTo(open);
             Set<String> admin = names(running.http.routes(Feature::adminRoutes).toList());
             admin.removeAll(names(Console.OPERATOR.routes()));

@@ -19,9 +19,12 @@ public enum Console {
     /** The gateways of this process, and the cells behind them. */
     CELLS,
     /** The node that owns this admin port. */
-    OPERATOR;
+    OPERATOR,
+    /** The gateway that owns this admin port. */
+    GATEWAY;
 
     private static final String[] HEADERS = StaticResource.pageHeaders("no-cache", "'self'");
+    private static final String BASE = "/console/";
     /** The placeholder for the mode in the page. */
     private static final String MODE = "data-mode=\"\"";
     /**
@@ -58,6 +61,13 @@ public enum Console {
             "uPlot.iife.min.js", "uplot/dist/",
             "uPlot.min.css", "uplot/dist/");
 
+    /**
+     * The runbooks at {@code /docs/runbooks}, for the public port. Alerts link to them, because an admin port is rarely
+     * reachable from the phone of whoever is on call.
+     */
+    public static final List<RouteSpec> PUBLIC_RUNBOOKS = runbooksAndFiles(
+            "/docs/", List.of("console.css", "dom.js", "icon.svg", "main.js", "net.js", "runbooks.js"));
+
     /** Cached for all nodes of the process, because compressing the files is slow. */
     private static final Map<Console, List<RouteSpec>> ROUTES = new ConcurrentHashMap<>();
 
@@ -71,26 +81,33 @@ public enum Console {
 
     private List<RouteSpec> load() {
         List<RouteSpec> routes = new ArrayList<>();
-        routes.add(route("/", Media.HTML, page(name().toLowerCase(Locale.ROOT), "")));
+        routes.add(route("/", Media.HTML, page(BASE, name().toLowerCase(Locale.ROOT), "")));
         if (this == OPERATOR) {
-            routes.add(route("/moderation", Media.HTML, page("moderation", "")));
+            routes.add(route("/moderation", Media.HTML, page(BASE, "moderation", "")));
         }
-        byte[] runbookPage = page("runbooks", " data-pages=\"" + String.join(" ", RUNBOOKS) + "\"");
-        routes.add(route("/console/runbooks", Media.HTML, runbookPage));
-        for (String name : RUNBOOKS) {
-            byte[] markdown = StaticResource.readResource("how-to/operate/" + name + ".md");
-            routes.add(route("/console/operate/" + name, Media.HTML, runbookPage));
-            routes.add(route("/console/operate/" + name + ".md", Media.TEXT, markdown));
-        }
-        FILES.forEach(file ->
-                routes.add(route("/console/" + file, media(file), StaticResource.readResource("console/" + file))));
-        LIBRARY_FILES.forEach((file, directory) ->
-                routes.add(route("/console/" + file, media(file), StaticResource.readLibrary(directory + file))));
+        routes.addAll(runbooksAndFiles(BASE, FILES));
         return List.copyOf(routes);
     }
 
-    private static byte[] page(String mode, String moreAttributes) {
+    private static List<RouteSpec> runbooksAndFiles(String base, List<String> files) {
+        List<RouteSpec> routes = new ArrayList<>();
+        byte[] runbookPage = page(base, "runbooks", " data-pages=\"" + String.join(" ", RUNBOOKS) + "\"");
+        routes.add(route(base + "runbooks", Media.HTML, runbookPage));
+        for (String name : RUNBOOKS) {
+            byte[] markdown = StaticResource.readResource("how-to/operate/" + name + ".md");
+            routes.add(route(base + "operate/" + name, Media.HTML, runbookPage));
+            routes.add(route(base + "operate/" + name + ".md", Media.TEXT, markdown));
+        }
+        files.forEach(
+                file -> routes.add(route(base + file, media(file), StaticResource.readResource("console/" + file))));
+        LIBRARY_FILES.forEach((file, directory) ->
+                routes.add(route(base + file, media(file), StaticResource.readLibrary(directory + file))));
+        return List.copyOf(routes);
+    }
+
+    private static byte[] page(String base, String mode, String moreAttributes) {
         return new String(StaticResource.readResource("console/index.html"), StandardCharsets.UTF_8)
+                .replace(BASE, base)
                 .replace(MODE, "data-mode=\"" + mode + "\"" + moreAttributes)
                 .getBytes(StandardCharsets.UTF_8);
     }

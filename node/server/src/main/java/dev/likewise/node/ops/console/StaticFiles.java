@@ -16,7 +16,7 @@ public record StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, O
         adminRoutes = adminRoutes.stream().map(RouteSpec::allowAnyone).toList();
     }
 
-    /** Serves the API documents, the API reference and the browser client on the public port. */
+    /** Serves the API documents, the API reference, the runbooks and the browser client on the public port. */
     public static Feature forClients() {
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 StaticResource.OPEN_API,
@@ -24,6 +24,7 @@ public record StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, O
                 StaticResource.CLIENT_MODULE,
                 StaticResource.CLIENT_PARTS));
         routes.addAll(ApiReference.ROUTES);
+        routes.addAll(Console.PUBLIC_RUNBOOKS);
         return new StaticFiles(routes, List.of(), Optional.empty());
     }
 
@@ -34,6 +35,11 @@ public record StaticFiles(List<RouteSpec> routes, List<RouteSpec> adminRoutes, O
                 Stream.concat(Stream.of(StaticResource.OPEN_API), Console.OPERATOR.routes().stream())
                         .toList(),
                 Optional.empty());
+    }
+
+    /** Serves the operator page on a gateway's admin port. */
+    public static Feature forGatewayOperators() {
+        return new StaticFiles(List.of(), Console.GATEWAY.routes(), Optional.empty());
     }
 
     /**

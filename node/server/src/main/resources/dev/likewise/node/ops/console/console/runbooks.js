@@ -1,16 +1,19 @@
 // Shows the runbooks in the node's jar as pages.
-// A file in docs/how-to/operate is served at /console/operate/NAME.md, and its page at /console/operate/NAME.
+// A file in docs/how-to/operate is served at BASE/operate/NAME.md, and its page at BASE/operate/NAME.
 import { h } from "./dom.js";
 import { marked } from "./marked.esm.js";
 import { clientFor } from "./net.js";
 
-const INDEX = "/console/runbooks";
+/** /console/ on the admin port, and /docs/ on the public port. */
+const BASE = new URL(".", import.meta.url).pathname;
+const INDEX = BASE + "runbooks";
+const PAGES = BASE + "operate/";
 const SOURCES = "/docs/how-to/operate/";
 /** The names of the pages that the node serves, by their path in the repository. */
 const SERVED = new Map(document.documentElement.dataset.pages.split(" ").map((page) => [SOURCES + page + ".md", page]));
 
 const isIndex = location.pathname === INDEX;
-const name = isIndex ? "runbooks/README" : location.pathname.replace("/console/operate/", "");
+const name = isIndex ? "runbooks/README" : location.pathname.replace(PAGES, "");
 
 const anchor = (title) => title.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-");
 
@@ -19,7 +22,7 @@ function resolve(link) {
   const target = link.getAttribute("href");
   const { origin, pathname, hash } = new URL(target, `${location.origin}${SOURCES}${name}.md`);
   if (target.startsWith("#") || origin !== location.origin) return;
-  if (SERVED.has(pathname)) link.href = "/console/operate/" + SERVED.get(pathname) + hash;
+  if (SERVED.has(pathname)) link.href = PAGES + SERVED.get(pathname) + hash;
   else link.replaceWith(...link.childNodes, ` (${pathname.slice(1)})`);
 }
 
@@ -38,7 +41,7 @@ export function render(markdown) {
 
 /** Shows the page that the URL names, and scrolls to its anchor. */
 export async function main() {
-  const article = render(await clientFor("").text(`/console/operate/${name}.md`));
+  const article = render(await clientFor("").text(`${PAGES}${name}.md`));
   // A health issue links to an anchor of the index, which forwards to the page that has it.
   const listed = isIndex && location.hash && [...article.querySelectorAll("a")].find((each) => each.hash === location.hash && each.pathname !== INDEX);
   if (listed) return location.replace(listed.href);

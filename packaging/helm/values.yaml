@@ -200,7 +200,7 @@ prometheusRule:
   labels: {}
   # Added to each alert, like {team: social}.
   alertLabels: {}
-  # The address of your copy of the repository, with a trailing slash.
+  # The address of your copy of the repository, with a trailing slash. Default: alerts link to a running node.
   runbookUrlPrefix: ""
   # Names of alerts.
   disabled: []

@@ -1,7 +1,9 @@
 # Run by AlertsTest, or: promtool test rules archive.yml
 rule_files:
+  - ../rules/likewise.yml
   - ../rules/archive.yml
 evaluation_interval: 1h
+group_eval_order: [likewise, likewise-archive]
 tests:
   - name: the archiver a-1 cannot write its changes
     interval: 1h
@@ -20,7 +22,7 @@ tests:
             exp_annotations:
               summary: 'the archiver a-1 cannot write its changes'
               description: The changes are retained in the nodes' delta logs. Repair the directory or the bucket.
-              runbook_url: docs/how-to/operate/runbooks/archive.md#likewisearchivestalled
+              runbook_url: http://localhost:8080/docs/operate/runbooks/archive#likewisearchivestalled
   - name: the archive of a-1 has no recent export
     interval: 1h
     input_series:
@@ -38,7 +40,7 @@ tests:
             exp_annotations:
               summary: 'the archive of a-1 has no recent export'
               description: Old files are kept, including the ids of erased users. Find out why exports do not finish.
-              runbook_url: docs/how-to/operate/runbooks/archive.md#likewisearchiveexportoverdue
+              runbook_url: http://localhost:8080/docs/operate/runbooks/archive#likewisearchiveexportoverdue
   - name: the archiver a-1 cannot delete old files
     interval: 1h
     input_series:
@@ -56,4 +58,4 @@ tests:
             exp_annotations:
               summary: 'the archiver a-1 cannot delete old files'
               description: The archive keeps growing, and erased ids remain in it. Allow the archiver to delete files.
-              runbook_url: docs/how-to/operate/runbooks/archive.md#likewisearchiveretentionfailing
+              runbook_url: http://localhost:8080/docs/operate/runbooks/archive#likewisearchiveretentionfailing

@@ -17,11 +17,10 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'warning'
-              slo: 'taps'
             exp_annotations:
               summary: 'us-1 responds slowly to 2% of its taps'
               description: "Requests succeed, but users wait longer. Check the node's disk and CPU. If it is overloaded, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiselatencyhigh
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiselatencyhigh
       - eval_time: 90m
         alertname: LikewiseErrorBudgetFast
       - eval_time: 90m
@@ -44,11 +43,10 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'critical'
-              slo: 'taps'
             exp_annotations:
               summary: 'us-1 responds with an error to 2% of its taps'
               description: "Every acknowledged like is on disk. Check the node's disk and CPU. In the meantime, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseerrorbudgetfast
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseerrorbudgetfast
       - eval_time: 90m
         alertname: LikewiseLatencyHigh
   - name: client errors do not burn the budget
@@ -83,11 +81,10 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'critical'
-              slo: 'taps'
             exp_annotations:
               summary: 'us-1 responds with an error to 33.33% of its taps'
               description: "Every acknowledged like is on disk. Check the node's disk and CPU. In the meantime, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseerrorbudgetfast
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseerrorbudgetfast
       - eval_time: 70m
         alertname: LikewiseErrorBudgetFast
   - name: reads have their own budget, which is a tenth of that for taps
@@ -104,11 +101,10 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'critical'
-              slo: 'reads'
             exp_annotations:
               summary: 'us-1 responds with an error to 0.2% of its reads'
               description: "Every acknowledged like is on disk. Check the node's disk and CPU. In the meantime, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseerrorbudgetfast
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseerrorbudgetfast
   - name: reads have their own latency objective
     interval: 1m
     input_series:
@@ -123,11 +119,10 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'warning'
-              slo: 'reads'
             exp_annotations:
               summary: 'us-1 responds slowly to 0.2% of its reads'
               description: "Requests succeed, but users wait longer. Check the node's disk and CPU. If it is overloaded, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiselatencyhigh
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiselatencyhigh
   - name: a slow burn eventually fires the slow alert but not the fast one
     interval: 1m
     input_series:
@@ -142,11 +137,10 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'warning'
-              slo: 'taps'
             exp_annotations:
               summary: 'us-1 responds with an error to 0.8% of its taps'
               description: "Every acknowledged like is on disk. This is not urgent, but find the cause before the next peak."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseerrorbudgetslow
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseerrorbudgetslow
       - eval_time: 390m
         alertname: LikewiseErrorBudgetFast
   - name: a small share of slow taps fires if it lasts
@@ -163,11 +157,10 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'warning'
-              slo: 'taps'
             exp_annotations:
               summary: 'us-1 responds slowly to 0.8% of its taps'
               description: "Requests succeed, but users wait longer. Check the node's disk and CPU. If it is overloaded, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiselatencyhigh
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiselatencyhigh
       - eval_time: 390m
         alertname: LikewiseErrorBudgetFast
   - name: one slow or failed like in a quiet hour does not fire
@@ -204,8 +197,7 @@ tests:
           - exp_labels:
               instance: 'us-1'
               severity: 'critical'
-              slo: 'taps'
             exp_annotations:
               summary: 'us-1 responds with an error to 100% of its taps'
               description: "Every acknowledged like is on disk. Check the node's disk and CPU. In the meantime, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseerrorbudgetfast
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseerrorbudgetfast

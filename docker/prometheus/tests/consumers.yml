@@ -1,7 +1,9 @@
 # Run by AlertsTest, or: promtool test rules consumers.yml
 rule_files:
+  - ../rules/likewise.yml
   - ../rules/consumers.yml
 evaluation_interval: 1m
+group_eval_order: [likewise, likewise-consumers]
 tests:
   - name: a consumer exits
     interval: 1m
@@ -18,7 +20,7 @@ tests:
             exp_annotations:
               summary: "the consumer c-1 is not responding"
               description: "It loses nothing as long as the nodes retain its changes. Restart it."
-              runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseconsumerdown
+              runbook_url: http://localhost:8080/docs/operate/runbooks/consumers#likewiseconsumerdown
   - name: no node responds to a consumer
     interval: 1m
     input_series:
@@ -34,7 +36,7 @@ tests:
             exp_annotations:
               summary: "notify on c-1 is more than five minutes behind"
               description: "It cannot reach any node, is reading an export, or has a slow destination. Check its log."
-              runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseconsumerbehind
+              runbook_url: http://localhost:8080/docs/operate/runbooks/consumers#likewiseconsumerbehind
   - name: one export, and later many
     interval: 1m
     input_series:
@@ -50,4 +52,4 @@ tests:
             exp_annotations:
               summary: "notify on c-1 keeps starting new exports"
               description: "The nodes delete changes before it can read them. Raise log-retention-bytes."
-              runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseconsumerfrequentexports
+              runbook_url: http://localhost:8080/docs/operate/runbooks/consumers#likewiseconsumerfrequentexports

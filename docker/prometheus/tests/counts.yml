@@ -20,7 +20,7 @@ tests:
             exp_annotations:
               summary: 'us-1 has counts that do not match their likes (posts: 2)'
               description: "These counts are wrong because of a disk fault or a bug. Run an audit, which says what prevents their repair."
-              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisecountdrift
+              runbook_url: http://localhost:8080/docs/operate/runbooks/integrity#likewisecountdrift
       - eval_time: 14m
         alertname: LikewiseCountDrift
   - name: a digest mismatch fires immediately
@@ -35,12 +35,11 @@ tests:
         alertname: LikewiseDigestMismatch
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 and a peer have different likes although they have applied the same deltas'
               description: "One of the two has lost or corrupted likes. The nodes restore lost likes from each other. Check the disk of the one whose log reports missing likes."
-              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisedigestmismatch
+              runbook_url: http://localhost:8080/docs/operate/runbooks/integrity#likewisedigestmismatch
       - eval_time: 25m
         alertname: LikewiseDigestMismatch
   - name: a repaired count is reported for a while
@@ -53,12 +52,11 @@ tests:
         alertname: LikewiseCountRepaired
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has repaired counts that did not match their likes'
               description: "A disk fault or a bug had damaged them, on this node or on a peer. Save the logs, and check the disks."
-              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewisecountrepaired
+              runbook_url: http://localhost:8080/docs/operate/runbooks/integrity#likewisecountrepaired
       - eval_time: 25m
         alertname: LikewiseCountRepaired
   - name: an audit that is overdue by a whole interval fires, but not a disabled one or that of a large store
@@ -94,7 +92,7 @@ tests:
             exp_annotations:
               summary: 'us-1 has not completed a full audit for 2h 16m 40s'
               description: "No damage is known, but damage would go unnoticed. Start an audit. If the disk is too slow for the schedule, raise audit-interval."
-              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseauditoverdue
+              runbook_url: http://localhost:8080/docs/operate/runbooks/integrity#likewiseauditoverdue
   - name: anti-entropy is overdue after three intervals, but not because the interval is short or the store is large
     interval: 1m
     input_series:
@@ -123,12 +121,11 @@ tests:
         alertname: LikewiseAntiEntropyOverdue
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has not compared all its data with a peer for 3h 16m 40s'
               description: "No damage is known, but lost likes would not be restored. Check that a peer is connected and that neither node lags behind."
-              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiseantientropyoverdue
+              runbook_url: http://localhost:8080/docs/operate/runbooks/integrity#likewiseantientropyoverdue
   - name: a split makes no progress
     interval: 1m
     input_series:
@@ -143,9 +140,8 @@ tests:
         alertname: LikewiseSplitStuck
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'the cell split on us-1 has made no progress for 20m 0s'
               description: "Both halves serve their users, and counts are correct. Check which member the split is waiting for. Bring it back, or retire it if its disk is lost."
-              runbook_url: docs/how-to/operate/runbooks/cells.md#likewisesplitstuck
+              runbook_url: http://localhost:8080/docs/operate/runbooks/cells#likewisesplitstuck

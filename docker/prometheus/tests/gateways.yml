@@ -1,8 +1,30 @@
 # Run by AlertsTest, or: promtool test rules gateways.yml
 rule_files:
+  - ../rules/likewise.yml
   - ../rules/gateways.yml
 evaluation_interval: 1m
+group_eval_order: [likewise, likewise-gateways]
 tests:
+  - name: one of two gateways stops
+    interval: 1m
+    input_series:
+      - series: 'likewise_gateway_build_info{job="g",instance="g-1",region="us"}'
+        values: '1x2 stale'
+      - series: 'likewise_gateway_build_info{job="g",instance="g-2",region="us",url="https://likes.example"}'
+        values: '1x10'
+      - series: 'up{job="g",instance="g-1"}'
+        values: '1x2 0x8'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: LikewiseGatewayDown
+      - eval_time: 7m
+        alertname: LikewiseGatewayDown
+        exp_alerts:
+          - exp_labels: {job: g, instance: g-1, region: us, severity: warning}
+            exp_annotations:
+              summary: "the gateway g-1 cannot be reached"
+              description: "A gateway stores no data, and the others take over its clients. Restart it."
+              runbook_url: https://likes.example/docs/operate/runbooks/cells#likewisegatewaydown
   - name: a loses one node, b loses both, and c has no users yet
     interval: 1m
     input_series:
@@ -24,11 +46,11 @@ tests:
       - eval_time: 7m
         alertname: LikewiseCellUnreachable
         exp_alerts:
-          - exp_labels: {job: g, instance: g-1, cell: b, state: up, severity: critical}
+          - exp_labels: {job: g, cell: b, severity: critical}
             exp_annotations:
               summary: "the gateway g-1 cannot reach any node of the cell b"
               description: "Writes by that cell's users fail on this gateway. Run likewise status against it to see why each link is down."
-              runbook_url: docs/how-to/operate/runbooks/cells.md#likewisecellunreachable
+              runbook_url: http://localhost:8080/docs/operate/runbooks/cells#likewisecellunreachable
   - name: one gateway learns a new map late, one never does, and another job has its own cells
     interval: 1m
     input_series:
@@ -50,4 +72,4 @@ tests:
             exp_annotations:
               summary: "the gateway g-3 has an older cell map than other gateways"
               description: "Counts stay correct, but the gateway cannot reach a cell that has the newer map. Run likewise status against each gateway."
-              runbook_url: docs/how-to/operate/runbooks/cells.md#likewisecellmapmismatch
+              runbook_url: http://localhost:8080/docs/operate/runbooks/cells#likewisecellmapmismatch

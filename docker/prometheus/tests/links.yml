@@ -17,13 +17,11 @@ tests:
         alertname: LikewiseViewStale
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
-              region: 'eu'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has not been up to date with eu for 3m 10s'
               description: "Its counts are missing the latest likes from that region until they arrive. Check whether a link is down or the node is overloaded."
-              runbook_url: docs/how-to/operate/runbooks/replication.md#likewiseviewstale
+              runbook_url: http://localhost:8080/docs/operate/runbooks/replication#likewiseviewstale
       - eval_time: 12m
         alertname: LikewiseViewStale
   - name: a link that is down fires after two minutes
@@ -40,13 +38,11 @@ tests:
         alertname: LikewiseLinkDown
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
-              peer: 'eu/eu-1'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has no link to eu/eu-1'
               description: "Both sides keep their likes and exchange them later, or through other nodes. Start the peer, or repair the network between the two."
-              runbook_url: docs/how-to/operate/runbooks/replication.md#likewiselinkdown
+              runbook_url: http://localhost:8080/docs/operate/runbooks/replication#likewiselinkdown
       - eval_time: 9m
         alertname: LikewiseLinkDown
   - name: a clock that is behind fires like one that is ahead
@@ -63,38 +59,8 @@ tests:
         alertname: LikewiseClockOffset
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
-              peer: 'eu/eu-1'
               severity: 'warning'
             exp_annotations:
               summary: 'the clocks of us-1 and eu/eu-1 differ by 0.3 s'
               description: "Counts stay exact, but a user's earlier tap may win over a later one. Correct the clock that differs from all the others."
-              runbook_url: docs/how-to/operate/runbooks/replication.md#likewiseclockoffset
-  - name: a full log fires only while a peer lags
-    interval: 1m
-    input_series:
-      - series: 'likewise_log_bytes{instance="us-1"}'
-        values: '950x20'
-      - series: 'likewise_log_limit_bytes{instance="us-1"}'
-        values: '1000x20'
-      - series: 'likewise_replication_lag_seconds{instance="us-1",peer="eu/eu-1",origin="us/us-1"}'
-        values: '0x4 360+60x14'
-      - series: 'likewise_log_bytes{instance="eu-1"}'
-        values: '950x20'
-      - series: 'likewise_log_limit_bytes{instance="eu-1"}'
-        values: '1000x20'
-      - series: 'likewise_replication_lag_seconds{instance="eu-1",peer="us/us-1",origin="eu/eu-1"}'
-        values: '0x20'
-    alert_rule_test:
-      - eval_time: 8m
-        alertname: LikewiseLogNearLimit
-      - eval_time: 12m
-        alertname: LikewiseLogNearLimit
-        exp_alerts:
-          - exp_labels:
-              instance: 'us-1'
-              severity: 'warning'
-            exp_annotations:
-              summary: 'the delta logs of us-1 are near their size limit, and a peer still needs them'
-              description: "The peer will have to fetch a snapshot, which is slower but just as exact. Start the lagging peer, or repair its link."
-              runbook_url: docs/how-to/operate/runbooks/replication.md#likewiselognearlimit
+              runbook_url: http://localhost:8080/docs/operate/runbooks/replication#likewiseclockoffset

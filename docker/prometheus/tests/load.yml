@@ -20,7 +20,7 @@ tests:
             exp_annotations:
               summary: 'us-1 is not accepting writes'
               description: "New writes go to a sibling or are rejected. Follow the runbook for the cause that the node reports."
-              runbook_url: docs/how-to/operate/runbooks/nodes.md#likewisenotwritable
+              runbook_url: http://localhost:8080/docs/operate/runbooks/nodes#likewisenotwritable
       - eval_time: 8m
         alertname: LikewiseNotWritable
   - name: shedding fires after five minutes, but rate limiting does not
@@ -45,7 +45,7 @@ tests:
             exp_annotations:
               summary: 'us-1 is shedding 3 requests per second: writes'
               description: "Clients are told to retry. Check the node's disk and CPU. If it is overloaded, send clients elsewhere."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseshedding
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseshedding
   - name: LikewiseBudgetExhausted fires for continued rejections, but not for one burst
     interval: 1m
     input_series:
@@ -66,7 +66,7 @@ tests:
             exp_annotations:
               summary: 'us-1 has exhausted its budget for connections'
               description: "Clients at any address may be rejected and told to retry. If this is an attack from many addresses, block it upstream. Otherwise raise the limit or add nodes."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewisebudgetexhausted
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewisebudgetexhausted
   - name: LikewiseAddressShareExceeded fires for continued rejections, but not for one burst
     interval: 1m
     input_series:
@@ -87,7 +87,7 @@ tests:
             exp_annotations:
               summary: 'us-1 rejects an address that exceeds its share of connections'
               description: "Clients at other addresses are still served. The log names the address. If it is your proxy, add it to trusted-proxies. Otherwise consider blocking it."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseaddressshareexceeded
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseaddressshareexceeded
   - name: a disk with less than the required free space fires
     interval: 1m
     input_series:
@@ -96,7 +96,7 @@ tests:
       - series: 'likewise_disk_free_min_bytes{instance="us-1"}'
         values: '100x20'
     alert_rule_test:
-      - eval_time: 6m
+      - eval_time: 4m
         alertname: LikewiseDiskNearFull
       - eval_time: 10m
         alertname: LikewiseDiskNearFull
@@ -107,7 +107,7 @@ tests:
             exp_annotations:
               summary: 'the disk of us-1 has 99B left'
               description: "Without room, a node cannot rebuild a damaged store. With a full disk it rejects writes, but keeps all its data. Free some space or enlarge the disk. Do not touch the files in db."
-              runbook_url: docs/how-to/operate/runbooks/disks.md#likewisedisknearfull
+              runbook_url: http://localhost:8080/docs/operate/runbooks/disks#likewisedisknearfull
   - name: a hot shard fires, but random variation on an idle node does not
     interval: 1m
     input_series:
@@ -134,13 +134,11 @@ tests:
         alertname: LikewiseShardImbalance
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
-              shard: '3'
             exp_annotations:
               summary: 'shard 3 of us-1 receives more than three times as many taps as the median shard'
               description: "No likes are affected. Look for a hot post. No action is needed while tap latency stays low."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseshardimbalance
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseshardimbalance
   - name: a few busy posts that leave a shard idle are not an imbalance
     interval: 1m
     input_series:
@@ -172,4 +170,4 @@ tests:
             exp_annotations:
               summary: 'us-1 is dropping views'
               description: "No likes are affected. Viewer counts are too low unless clients resend their views. If the node is accepting writes, lower views-interval, or raise memory-budget and the heap size."
-              runbook_url: docs/how-to/operate/runbooks/load.md#likewiseviewsdropped
+              runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiseviewsdropped

@@ -1,7 +1,9 @@
 # Run by AlertsTest, or: promtool test rules notify.yml
 rule_files:
+  - ../rules/likewise.yml
   - ../rules/notify.yml
 evaluation_interval: 1m
+group_eval_order: [likewise, likewise-notify]
 tests:
   - name: the webhook is dead for twenty minutes, while another is only slow
     interval: 1m
@@ -22,7 +24,7 @@ tests:
             exp_annotations:
               summary: 'n-1 cannot deliver notifications'
               description: "The messages are queued on its disk and retried. Its log shows why they fail. Repair the receiver."
-              runbook_url: docs/how-to/operate/runbooks/consumers.md#likewisenotificationsstuck
+              runbook_url: http://localhost:8080/docs/operate/runbooks/consumers#likewisenotificationsstuck
       - eval_time: 25m
         alertname: LikewiseNotificationsStuck
   - name: the outbox of the webhook fills, and is emptied
@@ -48,7 +50,7 @@ tests:
             exp_annotations:
               summary: 'the outbox of n-1 is nearly full'
               description: "Once it is full, no more changes are read. Repair the receiver, or raise --outbox-max."
-              runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseoutboxnearfull
+              runbook_url: http://localhost:8080/docs/operate/runbooks/consumers#likewiseoutboxnearfull
       - eval_time: 25m
         alertname: LikewiseOutboxNearFull
   - name: the off-file is wrong for a minute, and later for ten
@@ -68,6 +70,6 @@ tests:
             exp_annotations:
               summary: 'n-1 cannot use its off-file'
               description: "The last valid content stays in use, so users may get notifications that they have since turned off. Fix the file before a restart."
-              runbook_url: docs/how-to/operate/runbooks/consumers.md#likewiseofffileunusable
+              runbook_url: http://localhost:8080/docs/operate/runbooks/consumers#likewiseofffileunusable
       - eval_time: 25m
         alertname: LikewiseOffFileUnusable

@@ -15,16 +15,15 @@ tests:
     alert_rule_test:
       - eval_time: 4m
         alertname: LikewiseUnknownTokenKeys
-      - eval_time: 8m
+      - eval_time: 10m
         alertname: LikewiseUnknownTokenKeys
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 is rejecting tokens that are signed with an unknown key'
               description: "Stored likes are not affected. Users with these tokens cannot write. If a key file lacks a new key, add it. Otherwise the tokens are forged, or their key was withdrawn."
-              runbook_url: docs/how-to/operate/runbooks/keys.md#likewiseunknowntokenkeys
+              runbook_url: http://localhost:8080/docs/operate/runbooks/keys#likewiseunknowntokenkeys
       - eval_time: 20m
         alertname: LikewiseUnknownTokenKeys
   - name: the provider is down; us-1 has its keys, eu-1 has none, and ap-1 misses only one fetch
@@ -41,28 +40,26 @@ tests:
     alert_rule_test:
       - eval_time: 1m
         alertname: LikewiseProviderKeysStale
-      - eval_time: 11m
+      - eval_time: 12m
         alertname: LikewiseProviderKeysStale
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot fetch the keys of the identity provider'
               description: "Tokens of known keys still work, even if the provider has withdrawn them. Tokens of new keys get 503. Repair the provider or the connection to it."
-              runbook_url: docs/how-to/operate/runbooks/keys.md#likewiseproviderkeysstale
+              runbook_url: http://localhost:8080/docs/operate/runbooks/keys#likewiseproviderkeysstale
       - eval_time: 1m
         alertname: LikewiseNoProviderKeys
       - eval_time: 11m
         alertname: LikewiseNoProviderKeys
         exp_alerts:
           - exp_labels:
-              instance: 'eu-1'
               severity: 'critical'
             exp_annotations:
               summary: 'eu-1 has no keys of the identity provider'
               description: "Stored likes are not affected. The provider's users cannot use this node. Check jwt-issuer, the provider and the connection to it."
-              runbook_url: docs/how-to/operate/runbooks/keys.md#likewisenoproviderkeys
+              runbook_url: http://localhost:8080/docs/operate/runbooks/keys#likewisenoproviderkeys
   - name: one dropped audit entry fires, but dropped access entries do not
     interval: 1m
     input_series:
@@ -82,4 +79,4 @@ tests:
             exp_annotations:
               summary: 'us-1 has dropped entries of the audit log'
               description: "No likes are affected. Some administrative actions have no entry. Repair what reads the standard error of the process."
-              runbook_url: docs/how-to/operate/runbooks/keys.md#likewiseauditlogincomplete
+              runbook_url: http://localhost:8080/docs/operate/runbooks/keys#likewiseauditlogincomplete

@@ -17,13 +17,11 @@ tests:
         alertname: LikewiseCertificateExpiring
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
-              setting: 'gossip-tls-cert-file'
               severity: 'warning'
             exp_annotations:
               summary: 'the certificate of us-1 in gossip-tls-cert-file expires in 20d 0h 0m 0s'
               description: "Once it has expired, peers and clients reject this node. No likes are lost. Replace the certificate and its key. The node reloads them automatically."
-              runbook_url: docs/how-to/operate/runbooks/keys.md#likewisecertificateexpiring
+              runbook_url: http://localhost:8080/docs/operate/runbooks/keys#likewisecertificateexpiring
   - name: an expired certificate is reported as expired
     interval: 1h
     input_series:
@@ -36,13 +34,11 @@ tests:
         alertname: LikewiseCertificateExpiring
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
-              setting: 'gossip-tls-cert-file'
               severity: 'warning'
             exp_annotations:
               summary: 'the certificate of us-1 in gossip-tls-cert-file has expired'
               description: "Once it has expired, peers and clients reject this node. No likes are lost. Replace the certificate and its key. The node reloads them automatically."
-              runbook_url: docs/how-to/operate/runbooks/keys.md#likewisecertificateexpiring
+              runbook_url: http://localhost:8080/docs/operate/runbooks/keys#likewisecertificateexpiring
   - name: a 90-day certificate that is renewed a month before it expires does not fire
     interval: 1h
     input_series:
@@ -65,12 +61,11 @@ tests:
         alertname: LikewiseKeyFilesUnusable
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot load changed keys or certificates, so a restart would fail'
               description: "The node keeps using the previous ones. Do not restart the node. Replace the file with a valid one."
-              runbook_url: docs/how-to/operate/runbooks/keys.md#likewisekeyfilesunusable
+              runbook_url: http://localhost:8080/docs/operate/runbooks/keys#likewisekeyfilesunusable
       - eval_time: 7h
         alertname: LikewiseKeyFilesUnusable
   - name: a backup is missed
@@ -95,12 +90,11 @@ tests:
         alertname: LikewiseBackupOld
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has not been backed up for 2d 2h 0m 0s'
               description: "Likes since the last backup exist only on the nodes' disks. Create a backup now, then find out why your backup job does not."
-              runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisebackupold
+              runbook_url: http://localhost:8080/docs/operate/runbooks/recovery#likewisebackupold
   - name: the first backup fails, and a later one succeeds
     interval: 1h
     input_series:
@@ -113,11 +107,10 @@ tests:
         alertname: LikewiseBackupFailed
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'warning'
             exp_annotations:
               summary: 'the last backup of us-1 failed'
               description: "Likes since the last successful backup exist only on the nodes' disks. Fix the cause that the node reports, then create a backup."
-              runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisebackupfailed
+              runbook_url: http://localhost:8080/docs/operate/runbooks/recovery#likewisebackupfailed
       - eval_time: 7h
         alertname: LikewiseBackupFailed

@@ -21,7 +21,7 @@ tests:
             exp_annotations:
               summary: 'worker erasure of us-1 has failed'
               description: "Stored likes are not affected, but the work of this worker is delayed. Find the cause in the log. The worker keeps running, and retries what is safe to retry."
-              runbook_url: docs/how-to/operate/runbooks/nodes.md#likewiseworkerfailing
+              runbook_url: http://localhost:8080/docs/operate/runbooks/nodes#likewiseworkerfailing
       - eval_time: 15m
         alertname: LikewiseWorkerFailing
   - name: likewise_worker_stopped rises and falls
@@ -42,7 +42,7 @@ tests:
             exp_annotations:
               summary: 'worker erasure of us-1 has stopped'
               description: "Every acknowledged like is on disk. Save the log for a bug report, then restart the process."
-              runbook_url: docs/how-to/operate/runbooks/nodes.md#likewiseworkerstopped
+              runbook_url: http://localhost:8080/docs/operate/runbooks/nodes#likewiseworkerstopped
       - eval_time: 15m
         alertname: LikewiseWorkerStopped
   - name: likewise_unreadable_rows rises and falls
@@ -62,7 +62,7 @@ tests:
             exp_annotations:
               summary: 'us-1 has skipped unreadable rows (rows: 1)'
               description: "Exports, lists and counts of this node may lack these rows. Run an audit to find the rows, and check the disk."
-              runbook_url: docs/how-to/operate/runbooks/integrity.md#likewiserowsunreadable
+              runbook_url: http://localhost:8080/docs/operate/runbooks/integrity#likewiserowsunreadable
       - eval_time: 15m
         alertname: LikewiseRowsUnreadable
   - name: likewise_store_damaged rises and falls
@@ -82,7 +82,7 @@ tests:
             exp_annotations:
               summary: 'us-1 has a damaged store'
               description: "The node rejects writes, and keeps its files. It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."
-              runbook_url: docs/how-to/operate/runbooks/disks.md#likewisestoredamaged
+              runbook_url: http://localhost:8080/docs/operate/runbooks/disks#likewisestoredamaged
       - eval_time: 25m
         alertname: LikewiseStoreDamaged
   - name: a larger store has more time for its verification
@@ -112,7 +112,7 @@ tests:
             exp_annotations:
               summary: 'us-1 has not verified its files for 4h 0m 0s'
               description: "Damage to them may go unnoticed. Check whether the disk is slow or failing."
-              runbook_url: docs/how-to/operate/runbooks/disks.md#likewiseverificationoverdue
+              runbook_url: http://localhost:8080/docs/operate/runbooks/disks#likewiseverificationoverdue
       - eval_time: 25m
         alertname: LikewiseVerificationOverdue
   - name: likewise_quarantined_stores rises and falls
@@ -132,7 +132,7 @@ tests:
             exp_annotations:
               summary: 'us-1 keeps a quarantined store'
               description: "It may have writes that the cluster lacks, and erasures do not reach it. Act on the report of its recovery, then remove it."
-              runbook_url: docs/how-to/operate/runbooks/recovery.md#likewisestorequarantined
+              runbook_url: http://localhost:8080/docs/operate/runbooks/recovery#likewisestorequarantined
       - eval_time: 15m
         alertname: LikewiseStoreQuarantined
   - name: likewise_cluster_conflicts rises and falls
@@ -147,11 +147,10 @@ tests:
         alertname: LikewiseClusterConflict
         exp_alerts:
           - exp_labels:
-              instance: 'us-1'
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 cannot replicate with another cluster, a copy, or a diverged part of its own'
               description: "Each side has likes that the other lacks, so keep the disks of both. Separate the two, or let one side join the other."
-              runbook_url: docs/how-to/operate/runbooks/membership.md#likewiseclusterconflict
+              runbook_url: http://localhost:8080/docs/operate/runbooks/membership#likewiseclusterconflict
       - eval_time: 15m
         alertname: LikewiseClusterConflict

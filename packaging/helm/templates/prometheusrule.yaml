@@ -11,7 +11,10 @@
     {{- range .rules }}
       {{- if .alert }}
         {{- $alerts = append $alerts .alert }}
-        {{- $_ := set .annotations "runbook_url" (print $values.runbookUrlPrefix .annotations.runbook_url) }}
+        {{- if $values.runbookUrlPrefix }}
+          {{- $page := regexReplaceAll "^.*/docs/(.*)#" .annotations.runbook_url "docs/how-to/${1}.md#" }}
+          {{- $_ := set .annotations "runbook_url" (print $values.runbookUrlPrefix $page) }}
+        {{- end }}
         {{- $_ := mergeOverwrite . (dict "labels" (deepCopy ($values.alertLabels | default dict))) (get $overrides .alert | default dict) }}
       {{- end }}
       {{- if not (has .alert $disabled) }}

@@ -178,7 +178,7 @@ class BucketBackupTest {
                         headings -> assertThat(headings).startsWith("TIME"),
                         line -> assertThat(line).startsWith("incomplete").endsWith(partial),
                         line -> assertThat(line).contains("us/us-1").endsWith(good));
-        await().until(() -> us.view().health().headline().equals("the last backup of us/us-1 failed"));
+        await().until(() -> us.view().health().headline().equals("The last backup of us/us-1 failed"));
 
         String next = backUp();
         assertThat(urls()).isNotEmpty().allMatch(url -> url.startsWith(next + "/"));

@@ -115,13 +115,13 @@ class TrustTest {
                     .filter(line -> line.contains("cluster peers --admin"))
                     .findFirst()
                     .orElseThrow();
-            // Expands the variable as a shell on the node's machine does. packaging/checks/deploy covers the other
-            // case.
-            CommandRun run = CommandRun.of(advice.substring(advice.indexOf("cluster peers"))
-                    .replaceAll("\\$\\{LIKEWISE_CA_FILE:-(.*)}", "$1")
-                    .split(" "));
+            CommandRun run = CommandRun.of(
+                    advice.substring(advice.indexOf("cluster peers")).split(" "));
 
             assertThat(run.out()).as(run.toString()).contains("127.0.0.1:1");
+            assertThat(joining.view().health().issues().stream().flatMap(issue -> issue.steps().stream()))
+                    .as("the commands for a shell that has LIKEWISE_CA_FILE")
+                    .anyMatch(step -> step.command().equals("likewise cluster peers --admin " + admin));
         }
     }
 

@@ -214,6 +214,7 @@ final class NodeInstance implements AutoCloseable {
             verifier.start();
             engine.lifecycle().after(Phase.JOINING, writeRecovery::start);
         }
+        monitored.add(health);
         health.start(HostPort.advertised(http.adminAddress()));
     }
 

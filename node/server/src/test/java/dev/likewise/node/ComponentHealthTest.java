@@ -51,7 +51,7 @@ class ComponentHealthTest {
     }
 
     private List<HealthIssue> issues() {
-        Machine machine = new Machine("us/us-1", "url", "--admin url", new Step("where", "start"));
+        Machine machine = new Machine("us/us-1", "url", new Step("where", "start"));
         HealthCheck check = new HealthCheck(machine, node.config.data(), samples, Instant.EPOCH);
         node.monitored.checkHealth(check);
         return check.issues();
@@ -90,7 +90,7 @@ class ComponentHealthTest {
             _budget_rejections_total resource=connections cause=limit ? | 0 | 1 | exhausted its budget for connections
             _budget_rejections_total resource=body_bytes cause=share ? | 0 | 1 | exceeds its share of body_bytes
             _tokens_rejected_total reason=expired 99; _tokens_rejected_total reason=key ? | 4 | 5 | an unknown key
-            _forwards_total outcome=responded 75; _forwards_total outcome=full ? | 19 | 25 | no response to 25%
+            _forwards_total outcome=responded 75; _forwards_total outcome=full ? | 19 | 25 | forwards requests to a slow sibling
             :taps outcome=good 0; :taps outcome=failed ? | 19 | 20 | an error to 100% of its taps
             :reads outcome=good ?; :reads outcome=failed 20 | 99980 | 9980 | an error to 0.2% of its reads
             :taps outcome=good 0; :taps outcome=slow ? | 19 | 20 | slowly to 100% of its taps

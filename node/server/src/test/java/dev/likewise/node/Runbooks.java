@@ -25,9 +25,9 @@ public final class Runbooks {
             return file + "#" + anchor();
         }
 
-        /** Returns the link from the root of the repository. */
-        public String path() {
-            return "docs/how-to/operate/runbooks/" + link();
+        /** Returns the link on the public port of a node or gateway. */
+        public String publicPath() {
+            return "/docs/operate/runbooks/" + link().replace(".md", "");
         }
     }
 

@@ -25,12 +25,12 @@ import java.util.stream.Stream;
  * The health model: every condition that needs an operator's attention, with its severity, texts and {@link Threshold
  * thresholds}. On the node, each {@link Monitored} component evaluates its own conditions. {@code
  * docker/prometheus/rules/likewise.yml} has a rule for each constant, and {@code AlertRulesTest} fails if a rule
- * differs from its declaration here. A condition that has no metric, and therefore no rule, is a {@link Notice}.
+ * differs from its declaration here. A condition without a rule is a {@link Notice}.
  */
 public enum Alert {
     NODE_DOWN(
             WARNING,
-            ofMinutes(1),
+            ofMinutes(2),
             "{} cannot be reached",
             UNKNOWN,
             "No likes are lost while its disk is intact. Other nodes of its region take over, if there are any.",
@@ -63,16 +63,9 @@ public enum Alert {
             CRITICAL,
             ofMinutes(1),
             "{} cannot replicate with another cluster, a copy, or a diverged part of its own",
-            AT_RISK,
+            UNKNOWN,
             "Each side has likes that the other lacks, so keep the disks of both.",
             "Separate the two, or let one side join the other."),
-    SIBLING_MISSING(
-            WARNING,
-            ofMinutes(5),
-            "{} has a sibling that is unreachable or out of sync",
-            SAFE,
-            "New likes have fewer copies than intended.",
-            "Start the sibling. If it is running, check its disk and CPU."),
     DURABILITY_DEGRADED(
             WARNING,
             ofMinutes(5),
@@ -80,13 +73,6 @@ public enum Alert {
             AT_RISK,
             "If this disk fails now, its latest likes may be lost.",
             "Do not stop this node. Start a sibling, or repair its disk or network."),
-    FORWARDS_FAILING(
-            WARNING,
-            ofMinutes(5),
-            "{} gets no response to {} of its forwarded requests",
-            SAFE,
-            "Another node handles these requests, so users only see higher latency.",
-            "Find this node's slow sibling, and repair or stop it."),
     NOT_WRITABLE(
             CRITICAL,
             ofMinutes(1),
@@ -131,7 +117,7 @@ public enum Alert {
             "Look for a hot post. No action is needed while tap latency stays low."),
     ERROR_BUDGET_FAST(
             CRITICAL,
-            ZERO,
+            ofMinutes(1),
             "{} responds with an error to {} of its {}",
             SAFE,
             "Every acknowledged like is on disk.",
@@ -139,14 +125,14 @@ public enum Alert {
     /** Only Prometheus evaluates this, because it needs six hours of history. */
     ERROR_BUDGET_SLOW(
             WARNING,
-            ZERO,
+            ofMinutes(5),
             "{} responds with an error to {} of its {}",
             SAFE,
             "Every acknowledged like is on disk.",
             "This is not urgent, but find the cause before the next peak."),
     LATENCY_HIGH(
             WARNING,
-            ZERO,
+            ofMinutes(5),
             "{} responds slowly to {} of its {}",
             SAFE,
             "Requests succeed, but users wait longer.",
@@ -186,16 +172,9 @@ public enum Alert {
             SAFE,
             "No likes are affected. Viewer counts are too low unless clients resend their views.",
             "If the node is accepting writes, lower views-interval, or raise memory-budget and the heap size."),
-    LOG_NEAR_LIMIT(
-            WARNING,
-            ofMinutes(5),
-            "the delta logs of {} are near their size limit, and a peer still needs them",
-            SAFE,
-            "The peer will have to fetch a snapshot, which is slower but just as exact.",
-            "Start the lagging peer, or repair its link."),
     DISK_NEAR_FULL(
             CRITICAL,
-            ofMinutes(5),
+            ofMinutes(1),
             "the disk of {} has {}B left",
             SAFE,
             "Without room, a node cannot rebuild a damaged store. With a full disk it rejects writes, but keeps all its data.",
@@ -267,14 +246,14 @@ public enum Alert {
             WARNING,
             ofMinutes(10),
             "the last backup of {} failed",
-            AT_RISK,
+            SAFE,
             "Likes since the last successful backup exist only on the nodes' disks.",
             "Fix the cause that the node reports, then create a backup."),
     BACKUP_OLD(
             WARNING,
             ofMinutes(10),
             "{} has not been backed up for {}",
-            AT_RISK,
+            SAFE,
             "Likes since the last backup exist only on the nodes' disks.",
             "Create a backup now, then find out why your backup job does not."),
     WORKER_FAILING(
@@ -309,7 +288,7 @@ public enum Alert {
             WARNING,
             ofMinutes(15),
             "{} has not verified its files for {}",
-            SAFE,
+            UNKNOWN,
             "Damage to them may go unnoticed.",
             "Check whether the disk is slow or failing."),
     STORE_QUARANTINED(
@@ -401,7 +380,7 @@ public enum Alert {
                 "a-node-is-in-a-cell-without-users");
     }
 
-    /** Creates the variant of {@link #NOT_WRITABLE} for a deleted data directory, which does put data at risk. */
+    /** Creates the variant of {@link #NOT_WRITABLE} for a deleted data directory. */
     public static HealthIssue dataDirectoryGone(String node, String detail, List<Step> steps) {
         return new HealthIssue(
                 NOT_WRITABLE.title(),

@@ -8,10 +8,9 @@ import dev.likewise.node.telemetry.Health.Step;
  *
  * @param node {@code region/node}
  * @param admin the URL of the admin port
- * @param options the options that a command needs for the admin port, quoted for a shell
  * @param start the step that restarts the node
  */
-public record Machine(String node, String admin, String options, Step start) {
+public record Machine(String node, String admin, Step start) {
     /** Returns a step that runs a shell command on this machine. */
     public Step shell(String reason, String command) {
         return new Step("On " + node + ", " + reason, command);
@@ -27,8 +26,8 @@ public record Machine(String node, String admin, String options, Step start) {
                 : shell(reason, command(words));
     }
 
-    /** Returns a {@code likewise} command with the options for this node. */
+    /** Returns a {@code likewise} command for this node. The CLI finds the token and the CA in its own environment. */
     public String command(String words) {
-        return Formats.program() + " " + words + " " + options;
+        return Formats.program() + " " + words + " --admin " + Formats.quoted(admin);
     }
 }

@@ -6,7 +6,10 @@ import dev.likewise.node.telemetry.Health.Level;
 import dev.likewise.node.telemetry.Health.Step;
 import java.util.List;
 
-/** A condition that needs an operator, but has no metric and therefore, unlike an {@link Alert}, no Prometheus rule. */
+/**
+ * A condition that the operator page and {@code likewise status} show, but that pages nobody. Unlike an {@link Alert},
+ * it has no Prometheus rule, because it has no metric or because an alert already reports its cause.
+ */
 public enum Notice {
     STARTING(Danger.UNKNOWN, "{} is starting", "Wait a few seconds.", "a-node-is-not-ready"),
     CHECKS_STUCK(
@@ -36,6 +39,18 @@ public enum Notice {
             "two running nodes have the name {}",
             "Stop one once no peer is behind it, retire it, and start it with another name and an empty directory.",
             "two-nodes-have-the-same-name"),
+    WRITES_UNREPLICATED(
+            Danger.AT_RISK,
+            "{} has writes that no other node has",
+            "Its peers are connected, but do not store them. Resolve their issues, or check their disks and links.",
+            "writes-are-on-only-one-node"),
+    SIBLING_BEHIND(Danger.SAFE, "{} has a sibling that is out of sync", "", "a-sibling-is-out-of-sync"),
+    FORWARDS_FAILING(Danger.SAFE, "{} forwards requests to a slow sibling", "", "forwarded-requests-time-out"),
+    LOG_NEAR_LIMIT(
+            Danger.SAFE,
+            "the delta logs of {} are near their size limit, and a peer still needs them",
+            "Start the lagging peer, or repair its link. Otherwise it has to fetch a snapshot, which is slower.",
+            "the-delta-logs-are-nearly-full"),
     SETTINGS_DIFFER(Danger.SAFE, "{} and another node differ in a setting", "", "a-setting-differs-between-nodes"),
     TOKEN_SETTINGS_CHANGED(
             Danger.SAFE,
@@ -71,9 +86,11 @@ public enum Notice {
 
     /** Creates a warning whose advice comes from the component that detected the condition. */
     public HealthIssue issue(String node, String specificAdvice, List<Step> steps) {
-        String impact = danger == Danger.SAFE
-                ? "No stored likes are affected."
-                : "Whether any likes are affected is unknown, so keep its disks.";
+        String impact = switch (danger) {
+            case SAFE -> "No stored likes are affected.";
+            case AT_RISK -> "Some writes exist only on its disk, so keep that disk.";
+            case UNKNOWN, DAMAGED -> "Whether any likes are affected is unknown, so keep its disks.";
+        };
         return new HealthIssue(
                 "",
                 Level.WARNING,

@@ -5,9 +5,11 @@ import java.util.List;
 /** A number with which a check and the Prometheus rules of the listed alerts compare a measurement. */
 public enum Threshold {
     SINGLE_DISK_SHARE(0.01, Alert.DURABILITY_DEGRADED),
-    FAILED_FORWARD_SHARE(0.01, Alert.FORWARDS_FAILING),
+    FAILED_FORWARD_SHARE(0.01),
     VERIFICATION_AGE_INTERVALS(3, Alert.VERIFICATION_OVERDUE),
     STALENESS_SECONDS(10, Alert.VIEW_STALE),
+    /** How long a write may wait for its first peer. */
+    UNREPLICATED_SECONDS(10),
     /** The busiest shard's tap rate, as a multiple of the median. */
     SHARD_IMBALANCE_FACTOR(3, Alert.SHARD_IMBALANCE),
     /** Below this total rate, shards differ by chance alone. */
@@ -21,8 +23,8 @@ public enum Threshold {
     /** Half the default {@code max-clock-drift}. */
     CLOCK_OFFSET_SECONDS(0.25, Alert.CLOCK_OFFSET),
     SHEDS_PER_SECOND(1, Alert.SHEDDING),
-    LOG_USED_SHARE(0.9, Alert.LOG_NEAR_LIMIT),
-    LOG_LAG_SECONDS(300, Alert.LOG_NEAR_LIMIT),
+    LOG_USED_SHARE(0.9),
+    LOG_LAG_SECONDS(300),
     /** The age of the last audit, as a multiple of {@code audit-interval} plus the time for a pass. */
     AUDIT_AGE_INTERVALS(2, Alert.AUDIT_OVERDUE),
     /** The same for a shard's last comparison and {@code anti-entropy-interval}. */

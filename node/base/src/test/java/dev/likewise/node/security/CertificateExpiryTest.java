@@ -41,7 +41,7 @@ class CertificateExpiryTest {
     @Test
     void expiredCertificateIsReportedAsExpired() {
         CertificateValidity term = ofDays(365);
-        Machine machine = new Machine("us/us-1", "url", "", new Step("where", "start"));
+        Machine machine = new Machine("us/us-1", "url", new Step("where", "start"));
         HealthCheck check = new HealthCheck(
                 machine, Path.of("data"), new MetricSamples(), term.until().plusSeconds(5));
 

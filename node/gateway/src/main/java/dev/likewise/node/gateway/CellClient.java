@@ -26,6 +26,7 @@ public final class CellClient implements Monitored, AutoCloseable {
     private static final long PUSH_MILLIS_MIN = 100;
 
     private final Cells cells;
+    private final String publicUrl;
     private final PartialCounts parts;
     private final CellSubscriptions subscriptions;
     private final GatewayView view;
@@ -37,6 +38,7 @@ public final class CellClient implements Monitored, AutoCloseable {
 
     /** @throws IOException if a file that is named in the settings cannot be used */
     public CellClient(GatewayConfig config, ApiSettings settings, Supervisor supervisor) throws IOException {
+        publicUrl = config.api().ports().advertiseHttp().orElse("");
         long cacheMillis = config.cells().countCacheMillis();
         // The links need about half as much CPU time as the clients' connections.
         int linkThreads = (settings.serving().eventLoops() + 1) / 2;
@@ -120,16 +122,17 @@ public final class CellClient implements Monitored, AutoCloseable {
     @Override
     public void writeMetrics(MetricWriter out) {
         GatewayStatus status = view.status(view.notReady(), List.of());
-        // Not likewise_build_info, which the alerts treat as evidence of a running node.
         out.info(
                 "likewise_gateway_build_info",
-                "This gateway and its version.",
+                "This gateway, its version and its advertise-http.",
                 "version",
                 ServerView.version(),
                 "region",
                 status.region(),
                 "gateway",
-                status.gateway());
+                status.gateway(),
+                "url",
+                publicUrl);
         out.gauge("likewise_gateway_map_version", "Version of this gateway's cell map; 0 if it has none.")
                 .is(status.mapVersion());
         MetricWriter.Metric users =

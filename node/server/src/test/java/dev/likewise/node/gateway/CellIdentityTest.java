@@ -335,13 +335,13 @@ class CellIdentityTest {
         gateway = cells.gateway("eu");
         TestCluster.likes(a(), 0, LIKES);
         Node guest = join("b-1", a());
-        await().until(() -> guest.view().health().headline().equals("eu/b-1 is in a cell that has no users"));
+        await().until(() -> guest.view().health().headline().equals("Node eu/b-1 is in a cell that has no users"));
         assertThat(guest.view().health().level()).isEqualTo(Health.Level.WARNING);
 
         ReplicaId old = a().view().self();
         nodes.stop("eu");
         guest.retirements().retire(old);
-        await().until(() -> guest.view().health().headline().startsWith("no reachable node serves cell a"));
+        await().until(() -> guest.view().health().headline().startsWith("No reachable node serves cell a"));
         assertThat(guest.view().health().level()).isEqualTo(Health.Level.CRITICAL);
         assertThat(guest.view().health().issues())
                 .anyMatch(issue -> issue.advice().contains("restart it with --cell a"));

@@ -15,6 +15,7 @@ import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.replication.replica.ShardView;
 import java.util.Collection;
@@ -56,6 +57,7 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
     @Override
     public void checkHealth(HealthCheck check) {
         checkLogs(check);
+        checkUnreplicated(check);
         checkAntiEntropy(check);
         checkOtherRegions(check);
         checkClocks(check);
@@ -170,12 +172,27 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
                 .anyMatch(lag -> lag.value() > Threshold.LOG_LAG_SECONDS.value());
         if (needed
                 && check.metrics().value("likewise_log_bytes").orElse(0) > Threshold.LOG_USED_SHARE.value() * limit) {
-            check.raise(
-                    Alert.LOG_NEAR_LIMIT,
-                    "",
-                    List.of(check.machine().likewise("check which peer is behind:", "cluster peers")),
-                    check.node());
+            check.raise(Notice.LOG_NEAR_LIMIT.issue(check.node(), lagSteps(check)));
         }
+    }
+
+    /** Without any link, the cause is a missing member, which the cluster's health reports. */
+    private void checkUnreplicated(HealthCheck check) {
+        double leastLag = check.metrics().all("likewise_replication_lag_seconds").stream()
+                .filter(lag -> lag.label("origin").equals(check.node())
+                        && lag.label("peer").contains("/"))
+                .mapToDouble(MetricSample::value)
+                .min()
+                .orElse(0);
+        if (leastLag > Threshold.UNREPLICATED_SECONDS.value()
+                && !links.linked().isEmpty()
+                && check.metrics().value("likewise_unsent_deltas").orElse(0) > 0) {
+            check.raise(Notice.WRITES_UNREPLICATED.issue(check.node(), lagSteps(check)));
+        }
+    }
+
+    private static List<Step> lagSteps(HealthCheck check) {
+        return List.of(check.machine().likewise("check which peers are behind:", "cluster peers"));
     }
 
     private static void checkAntiEntropy(HealthCheck check) {

@@ -257,7 +257,7 @@ record MembershipChecks(
     private Step restoreStep(String condition, Path store) {
         return machine.shell(
                 condition + ", stop it and run this as its user:",
-                Formats.program() + " restore " + quoted(store) + " --data " + quoted(data));
+                Formats.asOwnUser(Formats.program() + " restore " + quoted(store) + " --data " + quoted(data)));
     }
 
     private HealthIssue noDonor(String awaited) {
@@ -283,7 +283,8 @@ record MembershipChecks(
         return notWritable(
                 "is joining, but no node that it reaches has the data",
                 "",
-                Danger.AT_RISK,
+                // A node that has never been in a cluster cannot know whether there is any data.
+                cluster().isNone() && steps.isEmpty() ? Danger.UNKNOWN : Danger.AT_RISK,
                 "The data may exist only in quarantined stores, in backups or on unreachable nodes, so keep those.",
                 advice,
                 steps,

@@ -16,6 +16,7 @@ import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.replication.link.MembershipStatus.Conflict;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Reports a node's membership in its cluster, and why the node is not accepting writes. */
 public record MembershipMonitor(Engine engine, ActiveStore store, Replicator replicator) implements Monitored {
@@ -49,7 +50,18 @@ public record MembershipMonitor(Engine engine, ActiveStore store, Replicator rep
                 .or(status::reason)
                 .or(engine::notReady)
                 .map(reason -> membership.obstacle(reason).orElseGet(() -> notWritable(check, status, reason)))
+                .map(issue -> status.fault().equals(Optional.of(Fault.DISK_GONE)) && isFullyReplicated()
+                        ? issue.withImpact(Danger.SAFE, "The other nodes have all its writes.")
+                        : issue)
                 .ifPresent(check::raise);
+    }
+
+    /** Returns whether at least two other nodes have all writes of this one. */
+    private boolean isFullyReplicated() {
+        return replicator.links().status().stream()
+                        .filter(peer -> peer.isUp() && peer.lagDeltas() == 0)
+                        .count()
+                >= 2;
     }
 
     /** Only some causes leave the store intact, and only some end by themselves. */

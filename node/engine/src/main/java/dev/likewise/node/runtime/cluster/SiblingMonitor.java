@@ -8,6 +8,7 @@ import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricSamples;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
+import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region.SiblingStatus;
@@ -44,7 +45,9 @@ public final class SiblingMonitor implements Monitored {
         List<SiblingStatus> siblings = view.region().siblings();
         for (SiblingStatus sibling : siblings) {
             if (!sibling.inSync()) {
-                check.raise(Alert.SIBLING_MISSING, sibling.replica() + " is not in sync.", peers, check.node());
+                String advice = "New likes have fewer copies than intended. Check the disk and CPU of "
+                        + sibling.replica() + ".";
+                check.raise(Notice.SIBLING_BEHIND.issue(check.node(), advice, peers));
             }
         }
         boolean waits = view.region().acks().equals("region") && view.members().siblingsInCell(view.self()) > 0;
@@ -55,7 +58,9 @@ public final class SiblingMonitor implements Monitored {
         }
         double failed = check.metrics().share("likewise_forwards_total", "outcome", "timeout", "full");
         if (failed > Threshold.FAILED_FORWARD_SHARE.value()) {
-            check.raise(Alert.FORWARDS_FAILING, "", peers, check.node(), Formats.percent(failed));
+            String advice = Formats.percent(failed)
+                    + " of them get no response, so users wait until another node handles them. Find that sibling, and repair or stop it.";
+            check.raise(Notice.FORWARDS_FAILING.issue(check.node(), advice, peers));
         }
     }
 

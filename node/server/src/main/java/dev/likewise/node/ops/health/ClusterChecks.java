@@ -17,6 +17,7 @@ import dev.likewise.node.telemetry.Notice;
 import dev.likewise.replication.link.MembershipStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,22 @@ import java.util.stream.Stream;
  * <p>Each cause is reported once. For example, a dead node is not also reported as a broken link at each of its peers.
  */
 final class ClusterChecks {
+    /** How this node sees a member, from best to worst. */
+    enum MemberState {
+        SELF,
+        SERVING,
+        NOT_WRITABLE,
+        /** Only other nodes have a link to it. */
+        UNLINKED,
+        UNREACHABLE
+    }
+
+    /** These put data at risk only if no second node is left to hold a copy. */
+    private static final Set<String> RISKS_TO_ONLY_COPY = Stream.of(
+                    Alert.NODE_DOWN, Alert.CLUSTER_CONFLICT, Alert.BACKUP_FAILED, Alert.BACKUP_OLD)
+            .map(Alert::title)
+            .collect(Collectors.toUnmodifiableSet());
+
     private final ReplicaId self;
     private final MemberTable members;
     private final List<PeerStatus> peers;
@@ -78,6 +95,13 @@ final class ClusterChecks {
         }
         checkCells(alive);
         checkSettings();
+        if (alive.size() == 1) {
+            issues.replaceAll(issue -> RISKS_TO_ONLY_COPY.contains(issue.alert())
+                    ? issue.withImpact(
+                            Danger.AT_RISK,
+                            "New likes exist only on the disk of " + self.fullName() + ". " + issue.data())
+                    : issue);
+        }
         issues.sort(HealthCheck.MOST_SEVERE_FIRST);
         List<NodeHealth> nodes = Stream.concat(members.active().stream(), Stream.of(self))
                 .distinct()
@@ -102,12 +126,43 @@ final class ClusterChecks {
                 localMachine.start());
     }
 
+    /** Returns the state of each node. Of several incarnations, it has only the one with the best state. */
+    Map<ReplicaId, MemberState> memberStates() {
+        Map<ReplicaId, MemberState> states = new TreeMap<>();
+        Set<String> names = new HashSet<>();
+        Stream.concat(Stream.of(self), members.active().stream())
+                .sorted(Comparator.comparing(this::stateOf))
+                .filter(member -> names.add(member.fullName()))
+                .forEachOrdered(member -> states.put(member, stateOf(member)));
+        return states;
+    }
+
+    private MemberState stateOf(ReplicaId member) {
+        if (member.equals(self)) {
+            return MemberState.SELF;
+        }
+        if (!isAlive(member)) {
+            return respondsWithoutLink(member) ? MemberState.NOT_WRITABLE : MemberState.UNREACHABLE;
+        }
+        if (!links(self, member)) {
+            return MemberState.UNLINKED;
+        }
+        boolean rejectsWrites = reports.containsKey(member)
+                && reports.get(member).issues().stream()
+                        .anyMatch(issue -> issue.alert().equals(Alert.NOT_WRITABLE.title()));
+        return rejectsWrites ? MemberState.NOT_WRITABLE : MemberState.SERVING;
+    }
+
     private String headline() {
         if (issues.isEmpty()) {
             return "Healthy";
         }
         int more = issues.size() - 1;
-        return issues.get(0).summary()
+        String summary = issues.get(0).summary();
+        // A node's name must keep its case.
+        return (summary.matches("[^ ]+/.*")
+                        ? "Node " + summary
+                        : Character.toUpperCase(summary.charAt(0)) + summary.substring(1))
                 + (more == 0 ? "" : ", and " + more + (more == 1 ? " more issue" : " more issues"));
     }
 
@@ -135,9 +190,12 @@ final class ClusterChecks {
                         reports.containsKey(member) && reports.get(member).serving());
     }
 
-    private static String data(Danger danger, Optional<String> doubt) {
+    private String data(Danger danger, Optional<String> doubt) {
         return switch (danger) {
-            case SAFE -> "No data is at risk.";
+            case SAFE ->
+                members.active().size() == 1
+                        ? "No data is at risk while the only node's disk is intact."
+                        : "No data is at risk.";
             case UNKNOWN -> "Whether data is at risk is unknown: " + doubt.orElseThrow() + ".";
             case AT_RISK -> "Data is at risk: one more failure can lose likes.";
             case DAMAGED -> "Data is damaged and needs repair.";

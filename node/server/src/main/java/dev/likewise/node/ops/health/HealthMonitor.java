@@ -2,10 +2,13 @@ package dev.likewise.node.ops.health;
 
 import static dev.likewise.node.telemetry.Formats.quoted;
 
+import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.SharedSettings;
+import dev.likewise.node.ops.health.ClusterChecks.MemberState;
 import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.telemetry.Formats;
@@ -17,6 +20,7 @@ import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.MetricSamples;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
+import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.work.Supervisor;
@@ -43,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * the log all derive from that evaluation. It runs on its own thread because sampling the metrics accesses the disk.
  * Thread-safe; no public method except {@link #start} blocks.
  */
-public final class HealthMonitor implements AutoCloseable {
+public final class HealthMonitor implements Monitored, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
     private static final String WORKER = "health";
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -113,16 +117,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     private Machine machine(String admin) {
         String node = config.region() + "/" + config.name();
-        String options = "--admin " + quoted(admin)
-                // The node's own certificate is the one trust anchor that is certain to be on its machine. The
-                // variable lets the command work on an operator's machine too.
-                + config.api()
-                        .tls()
-                        .admin()
-                        .map(tls -> " --ca-file ${LIKEWISE_CA_FILE:-"
-                                + Formats.path(tls.certificates().path()) + "}")
-                        .orElse("");
-        return new Machine(node, admin, options, startStep(config, System.getenv(), ownUnit()));
+        return new Machine(node, admin, startStep(config, System.getenv(), ownUnit()));
     }
 
     /**
@@ -151,7 +146,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     private static Optional<String> ownUnit() {
-        if (!Long.toString(ProcessHandle.current().pid()).equals(System.getenv("SYSTEMD_EXEC_PID"))) {
+        if (!Formats.isSystemdService()) {
             return Optional.empty();
         }
         try {
@@ -235,7 +230,34 @@ public final class HealthMonitor implements AutoCloseable {
 
     /** Returns the health of the whole cluster. The reports of other nodes can be a few seconds old. */
     public Health health() {
+        return clusterChecks().evaluate();
+    }
 
+    /** The alerting rules tell causes from their consequences by this metric. */
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        MetricWriter.Metric states = out.gauge(
+                "likewise_member_state",
+                "1 for the state of each active member, as this node sees it. url is the member's public URL.");
+        MemberTable members = engine.members();
+        clusterChecks().memberStates().forEach((replica, state) -> {
+            ClusterMember member = members.get(replica);
+            states.is(
+                    1,
+                    "cluster",
+                    config.cluster(),
+                    "cell",
+                    state == MemberState.SELF ? config.settings().node().cell() : member.cell(),
+                    "member",
+                    replica.fullName(),
+                    "url",
+                    member.http().stream().findFirst().orElse(""),
+                    "state",
+                    MetricWriter.label(state));
+        });
+    }
+
+    private ClusterChecks clusterChecks() {
         List<PeerStatus> peers = links.status();
         HealthReport own = current().report();
         Map<ReplicaId, HealthReport> reports = peerReports();
@@ -244,8 +266,7 @@ public final class HealthMonitor implements AutoCloseable {
                 new HealthReport(own.machine(), links.linked(), own.issues(), own.serving(), own.settings()));
         Map<ReplicaId, Machine> known = new HashMap<>(machines);
         reports.forEach((replica, report) -> known.put(replica, report.machine()));
-        return new ClusterChecks(engine.self(), engine.members(), peers, links.membershipStatus(), reports, known)
-                .evaluate();
+        return new ClusterChecks(engine.self(), engine.members(), peers, links.membershipStatus(), reports, known);
     }
 
     @Override

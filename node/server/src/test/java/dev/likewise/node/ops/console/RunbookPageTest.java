@@ -56,6 +56,18 @@ class RunbookPageTest {
         assertThat(strings("li pre", "each.textContent")).anyMatch(code -> code.startsWith("likewise cluster retire"));
     }
 
+    /** {@code AlertsTest} checks that each alert has this link. */
+    @Test
+    void linkOfEveryAlertOpensItsRunbookOnThePublicPort() throws IOException {
+        for (Runbooks.Runbook runbook : Runbooks.all()) {
+            if (runbook.title().startsWith("Likewise")) {
+                browser.open(running.uri(runbook.publicPath()));
+                browser.awaitText(":target", runbook.title());
+            }
+        }
+        assertThat(strings(INTERNAL_LINKS, "each.pathname")).isNotEmpty().allMatch(path -> path.startsWith("/docs/"));
+    }
+
     @Test
     void unknownAnchorOpensTheIndex() {
         open("/console/runbooks#unknown");

@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 class AlertRulesTest {
     private static final Path RULES = Repository.ROOT.resolve("docker/prometheus/rules/likewise.yml");
 
-    /** Label matchers, ranges, comparisons with a flag, a quantile's rank, and the node itself in a node count. */
+    /** Label matchers, strings, ranges, comparisons with a flag, and the first argument of quantile or topk. */
     private static final Pattern NOT_A_THRESHOLD =
-            Pattern.compile("\\{.*?}|\\[\\w+]|[=!]= [01](?![\\d.])|\\(0\\.5,|nodes - 1(?![\\d.])");
+            Pattern.compile("\\{.*?}|\".*?\"|\\[\\w+]|[=!]= [01](?![\\d.])|\\((?:0\\.5|1),");
 
     /** A number, or a product of two. */
     private static final Pattern NUMBER = Pattern.compile("(?<![\\w.])[\\d.]+(?: \\* [\\d.]+)?");
@@ -64,7 +64,10 @@ class AlertRulesTest {
         assertThat(rule.at("/labels/severity").asText())
                 .isEqualTo(alert.level().name().toLowerCase(Locale.ROOT));
         assertThat(rule.path("for").asText("0m")).isEqualTo(minutes(alert.pendingPeriod()));
-        assertThat(rule.at("/annotations/summary").asText().replaceAll("\\{\\{.*?}}", "{}"))
+        assertThat(rule.at("/annotations/summary")
+                        .asText()
+                        .replaceAll("\\{\\{ if .*?end }}", "")
+                        .replaceAll("\\{\\{.*?}}", "{}"))
                 .isEqualTo(alert.summary());
         assertThat(rule.at("/annotations/description").asText()).isEqualTo(alert.description());
     }

@@ -79,8 +79,8 @@ class AlertsTest {
             assertThat(alert.at("/labels/severity").asText()).as(name).isIn("critical", "warning");
             assertThat(alert.at("/annotations/summary").asText()).as(name).isNotBlank();
             assertThat(alert.at("/annotations/runbook_url").asText())
-                    .isEqualTo(
-                            Runbooks.withAnchor(name.toLowerCase(Locale.ROOT)).path());
+                    .isEqualTo("{{ range query \"likewise:runbooks\" }}{{ .Labels.url }}{{ end }}"
+                            + Runbooks.withAnchor(name.toLowerCase(Locale.ROOT)).publicPath());
         }
     }
 
@@ -111,6 +111,8 @@ class AlertsTest {
     @Test
     void rulesQueryOnlyExportedMetrics() throws Exception {
         Set<String> known = new TreeSet<>(ExposedMetrics.in(dir).names());
+        // GatewayMetricsTest checks these.
+        known.addAll(List.of("likewise_gateway_build_info", "likewise_gateway_links", "likewise_gateway_users_ratio"));
         rules().stream()
                 .filter(rule -> rule.has("record"))
                 .forEach(rule -> known.add(rule.get("record").asText()));

@@ -9,6 +9,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.RegionStatus;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.ops.health.ClusterChecks.MemberState;
 import dev.likewise.node.runtime.cluster.SiblingMonitor;
 import dev.likewise.node.runtime.cluster.TestIssues;
 import dev.likewise.node.telemetry.Alert;
@@ -50,7 +51,7 @@ class ChecksTest {
     private List<SiblingStatus> siblings = List.of();
 
     private static Machine machine(ReplicaId replica) {
-        return new Machine(replica.fullName(), "url", "--admin url", new Step("where", "start " + replica.node()));
+        return new Machine(replica.fullName(), "url", new Step("where", "start " + replica.node()));
     }
 
     private static MemberTable members(ReplicaId... replicas) {
@@ -128,7 +129,7 @@ class ChecksTest {
 
         assertThat(notWritable("DISK_FULL").get(0).steps())
                 .extracting(Step::command)
-                .containsExactly("df -h '/srv/my likes' && du -sh '/srv/my likes'/*");
+                .containsExactly("df -h '/srv/my likes' && du -h -d 1 '/srv/my likes'");
         assertThat(notWritable("DISK_GONE").get(0).danger()).isEqualTo(Danger.AT_RISK);
     }
 
@@ -152,12 +153,63 @@ class ChecksTest {
         assertThat(health.issues())
                 .extracting(HealthIssue::alert)
                 .containsExactly("LikewiseNodeDown", "LikewiseDurabilityDegraded");
-        assertThat(health.headline()).isEqualTo("us/us-2 cannot be reached, and 1 more issue");
+        assertThat(health.headline()).isEqualTo("Node us/us-2 cannot be reached, and 1 more issue");
         assertThat(health.danger()).isEqualTo(Danger.AT_RISK);
         assertThat(health.issues().get(0).steps())
                 .extracting(Step::command)
                 .containsExactly("likewise status --admin url", "start us-2");
         assertThat(health.issues().get(0).detail()).contains("as_of cannot advance until us/us-2 is reachable.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BACKUP_FAILED, SAFE", "BACKUP_OLD, SAFE", "CLUSTER_CONFLICT, UNKNOWN"})
+    void issuePutsDataAtRiskOnlyWithoutASecondCopy(Alert alert, Danger withTwoCopies) {
+        List<HealthIssue> issue = List.of(alert.issue(List.of("us/us-1"), "", List.of(), "us/us-1", "3 days"));
+
+        Health two = evaluate(members(US, EU), Map.of(US, report(US, issue, EU), EU, report(EU, List.of(), US)));
+        Health one = evaluate(members(US), Map.of(US, report(US, issue)));
+
+        assertThat(two.danger()).isEqualTo(withTwoCopies);
+        assertThat(one.danger()).isEqualTo(Danger.AT_RISK);
+    }
+
+    @Test
+    void lastRunningNodeIsAtRiskEvenIfItDoesNotWaitForSiblings() {
+        Health alone = evaluate(members(US, US_2), Map.of(US, report(US, List.of())));
+        Health withPeer =
+                evaluate(members(US, US_2, EU), Map.of(US, report(US, List.of(), EU), EU, report(EU, List.of(), US)));
+
+        assertThat(alone.danger()).isEqualTo(Danger.AT_RISK);
+        assertThat(withPeer.danger()).isEqualTo(Danger.UNKNOWN);
+    }
+
+    @Test
+    void healthyOnlyNodeSaysThatItsDataDependsOnOneDisk() {
+        assertThat(evaluate(members(US), Map.of(US, report(US, List.of()))).data())
+                .isEqualTo("No data is at risk while the only node's disk is intact.");
+    }
+
+    @Test
+    void memberStatesDistinguishAnOutageFromABrokenLinkAndIgnoreReplacedDisks() {
+        samples.add(0, List.of());
+        ReplicaId replaced = ReplicaId.parse("us/us-2/01");
+        ReplicaId dead = ReplicaId.parse("ap/ap-1/0e");
+        Map<ReplicaId, HealthReport> reports =
+                Map.of(US, report(US, List.of(), US_2), US_2, report(US_2, notWritable("DISK_FULL"), US, EU));
+
+        assertThat(new ClusterChecks(
+                                US,
+                                members(US, US_2, replaced, EU, dead),
+                                List.of(),
+                                MembershipStatus.GOOD,
+                                reports,
+                                Map.of())
+                        .memberStates())
+                .isEqualTo(Map.of(
+                        US, MemberState.SELF,
+                        US_2, MemberState.NOT_WRITABLE,
+                        EU, MemberState.UNLINKED,
+                        dead, MemberState.UNREACHABLE));
     }
 
     @Test
@@ -181,7 +233,7 @@ class ChecksTest {
                         US, members(US, EU), List.of(), membership, Map.of(US, report(US, List.of())), Map.of())
                 .evaluate();
 
-        assertThat(health.headline()).isEqualTo("eu/eu-1 has a damaged store");
+        assertThat(health.headline()).isEqualTo("Node eu/eu-1 has a damaged store");
         assertThat(health.danger()).isEqualTo(Danger.DAMAGED);
     }
 
@@ -199,7 +251,7 @@ class ChecksTest {
     void peerWithoutAReportIsNotConsideredHealthy() {
         assertThat(evaluate(members(US, EU), Map.of(US, report(US, List.of(), EU)))
                         .headline())
-                .isEqualTo("eu/eu-1 has not reported its health");
+                .isEqualTo("Node eu/eu-1 has not reported its health");
     }
 
     @Test

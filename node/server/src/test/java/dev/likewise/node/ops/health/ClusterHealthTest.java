@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.ExposedMetrics;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.browser.Browser;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.TestAuthority;
@@ -21,6 +23,7 @@ import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +53,8 @@ class ClusterHealthTest {
 
             TestCluster.failBackup(eu, "monday is not a directory");
             Health failed = awaitAlerts(us, "LikewiseBackupFailed");
-            assertThat(failed.headline()).isEqualTo("the last backup of eu/eu-1 failed");
-            assertThat(failed.danger()).isEqualTo(Danger.AT_RISK);
+            assertThat(failed.headline()).isEqualTo("The last backup of eu/eu-1 failed");
+            assertThat(failed.danger()).isEqualTo(Danger.SAFE);
             assertThat(failed.nodes().get(0).node())
                     .as("unhealthy nodes are listed first")
                     .isEqualTo("eu/eu-1");
@@ -63,7 +66,8 @@ class ClusterHealthTest {
 
             eu.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
             assertThatThrownBy(() -> TestCluster.likes(eu, 0, 1)).hasMessageContaining("the store");
-            assertThat(awaitAlerts(us, "LikewiseNotWritable").headline()).isEqualTo("eu/eu-1 is not accepting writes");
+            assertThat(awaitAlerts(us, "LikewiseNotWritable").headline())
+                    .isEqualTo("Node eu/eu-1 is not accepting writes");
             assertThat(Scrape.get(eu.adminAddress(), "/readyz?for=writes").statusCode())
                     .isEqualTo(503);
             assertThat(Scrape.get(eu.adminAddress(), "/readyz").statusCode()).isEqualTo(200);
@@ -71,13 +75,13 @@ class ClusterHealthTest {
 
             us.faults().orElseThrow().putLinkFault("ap/ap-1", LinkFault.PARTITION);
             Health partitioned = awaitAlerts(us, "LikewiseLinkDown");
-            assertThat(partitioned.headline()).isEqualTo("us/us-1 has no link to ap/ap-1");
+            assertThat(partitioned.headline()).isEqualTo("Node us/us-1 has no link to ap/ap-1");
             assertThat(partitioned.issues().get(0).detail()).contains("as_of cannot advance on either node");
             await().until(() -> us.view().freshness().behind().contains("ap"));
             assertThat(commands(partitioned))
                     .containsExactly(
                             "likewise cluster peers --admin " + admin(us), "likewise status --admin " + admin(ap));
-            assertThat(awaitAlerts(eu, "LikewiseLinkDown").headline()).isEqualTo("ap/ap-1 has no link to us/us-1");
+            assertThat(awaitAlerts(eu, "LikewiseLinkDown").headline()).isEqualTo("Node ap/ap-1 has no link to us/us-1");
 
             String check = "likewise status --admin " + admin(ap);
             cluster.stop("ap");
@@ -86,6 +90,70 @@ class ClusterHealthTest {
             assertThat(commands(down)).hasSize(2).startsWith(check);
             assertThat(commands(down).get(1)).contains("likewise node");
         }
+    }
+
+    @Test
+    void writesThatTheOnlyPeerCannotStoreAreAtRisk() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.bootstrap(cluster.config("us"));
+            Node eu = cluster.bootstrap(cluster.config("eu"));
+            await().until(() ->
+                    us.view().health().nodes().size() == 2 && us.view().health().danger() == Danger.SAFE);
+
+            eu.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
+            TestCluster.likes(us, 0, 1);
+
+            await().untilAsserted(() -> assertThat(us.view().health().issues())
+                    .filteredOn(issue -> issue.danger() == Danger.AT_RISK)
+                    .extracting(HealthIssue::summary)
+                    .containsExactly("us/us-1 has writes that no other node has"));
+            eu.faults().orElseThrow().putDiskFault(DiskFault.NONE);
+            await().until(() -> us.view().health().danger() == Danger.SAFE);
+        }
+    }
+
+    @Test
+    void deletedDataDirectoryIsNoRiskIfTwoPeersHaveAllItsWrites() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            NodeConfig config = cluster.config("us");
+            Node us = cluster.bootstrap(config);
+            cluster.bootstrap(cluster.config("eu"));
+            cluster.bootstrap(cluster.config("ap"));
+            TestCluster.likes(us, 0, 1);
+            awaitAlerts(us);
+
+            Files.move(config.data(), dir.resolve("moved"));
+
+            await().untilAsserted(() -> assertThat(us.view().health().issues())
+                    .filteredOn(issue -> issue.runbook().equals("the-data-directory-is-gone"))
+                    .extracting(HealthIssue::danger)
+                    .containsExactly(Danger.SAFE));
+        }
+    }
+
+    @Test
+    void pageShowsDiskUseTheLastBackupAndCertificateExpiry() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.bootstrap(
+                    ExposedMetrics.withGossipTls(cluster.config("us"), new TestAuthority("authority"), dir)
+                            .with("backup-age-limit", "36h"));
+            browser.open(URI.create(admin(us) + "/"));
+
+            awaitFact("Disk", "[0-9]+% used, [0-9.]+.[MGT]B free");
+            awaitFact("Gossip certificate", "expires in [0-9]+.[dh].*");
+            awaitFact("Last backup", "never");
+            TestCluster.backUp(us, dir.resolve("monday"));
+            awaitFact("Last backup", "[0-9.]+.m?s ago");
+            TestCluster.failBackup(us, "tuesday is not a directory");
+            awaitFact("Last backup", ".* ago; the last attempt failed");
+            browser.open(URI.create("about:blank"));
+        }
+    }
+
+    private static void awaitFact(String name, String pattern) {
+        browser.awaitTrue(
+                "[...document.querySelectorAll('.facts tbody tr')].some(({ cells }) => cells[0].textContent === '"
+                        + name + "' && /^" + pattern + "$/.test(cells[1].textContent))");
     }
 
     @Test
@@ -122,13 +190,13 @@ class ClusterHealthTest {
             browser.awaitText(".headline", "Healthy");
 
             TestCluster.failBackup(us, "monday is not a directory");
-            browser.awaitText(".headline", "the last backup of us/us-1 failed");
+            browser.awaitText(".headline", "The last backup of us/us-1 failed");
             browser.find(".step:last-of-type button").sendKeys(Keys.ENTER);
             assertThat((String) browser.script("return getSelection().toString()"))
                     .isEqualTo("likewise backup --to backups --yes --admin " + admin(us));
 
             cluster.stop("us");
-            browser.awaitText(".headline", "us/us-1 is not responding");
+            browser.awaitText(".headline", "Node us/us-1 is not responding");
             assertThat(browser.find(".regions a").getDomAttribute("href")).isEqualTo(admin(eu) + "/");
             browser.open(URI.create("about:blank"));
         }

@@ -30,7 +30,7 @@ class HealthReportTest {
     @Test
     void reportEncodesToTheGoldenText() {
         Step step = new Step("where", "start");
-        Machine machine = new Machine("us/us-1", "url", "--admin url", step);
+        Machine machine = new Machine("us/us-1", "url", step);
         HealthIssue issue = Notice.STARTING.issue("us/us-1", List.of(step));
         HealthReport report = new HealthReport(machine, List.of("eu/eu-1/k3"), List.of(issue), true, defaults);
 

@@ -43,7 +43,7 @@ class WarningsTest {
                     .startsWith("gossip-tls-cert-file: the certificate in " + dir.resolve("us.pem")
                             + " expires in less than a day, at ");
             await().untilAsserted(() -> assertThat(us.view().health().headline())
-                    .isEqualTo("the certificate of us/us-1 in gossip-tls-cert-file expires in 23 h"));
+                    .isEqualTo("The certificate of us/us-1 in gossip-tls-cert-file expires in 23 h"));
             await().until(() -> log.holds("us.pem expires in less than a day"));
         }
     }

@@ -16,6 +16,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -116,12 +118,15 @@ class GatewayMetricsTest {
     void alertsMatchTheExportedMetrics() throws Exception {
         Scrape scrape = Scrape.of(gateway.adminAddress());
 
-        assertThat(new YAMLMapper()
-                        .readTree(ROOT.resolve("docker/prometheus/rules/gateways.yml")
-                                .toFile())
-                        .findValuesAsText("expr"))
-                .isNotEmpty()
-                .allSatisfy(expression -> assertThat(scrape.names()).containsAll(Expressions.names(expression)));
+        List<String> used = new ArrayList<>();
+        for (String file : List.of("gateways.yml", "likewise.yml")) {
+            new YAMLMapper()
+                    .readTree(ROOT.resolve("docker/prometheus/rules/" + file).toFile())
+                    .findValuesAsText("expr")
+                    .forEach(expression -> used.addAll(Expressions.names(expression)));
+        }
+        used.removeIf(name -> !name.startsWith("likewise_gateway_"));
+        assertThat(used).isNotEmpty().isSubsetOf(scrape.names());
         assertThat(new Promtool().errors(dir, scrape.text(), "check", "metrics"))
                 .isEmpty();
     }

@@ -204,6 +204,7 @@ public final class Features {
             Optional<LocalServers> localServers)
             throws IOException {
         Cells cells = client.cells();
+        services.startup().require(client::unusableCell);
         SharedServices shared = client.sharedServices(services);
         GatewayComments comments = new GatewayComments(cells, shared);
         GatewayViewers viewers = new GatewayViewers(cells, services);

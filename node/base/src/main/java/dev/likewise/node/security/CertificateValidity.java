@@ -69,6 +69,15 @@ public record CertificateValidity(PemFile file, Instant from, Instant until) imp
         return isExpiring(now) ? Optional.of(expiryWarning(now)) : Optional.empty();
     }
 
+    /** Returns why others reject the certificate at this time, with the remedy; empty if its dates are valid. */
+    public Optional<String> whyInvalid(Instant now) {
+        if (now.isBefore(from)) {
+            return Optional.of(file.setting() + ": the certificate in " + file.path() + " is not valid before " + from
+                    + ": wait, or correct this machine's clock");
+        }
+        return now.isAfter(until) ? Optional.of(expiryWarning(now)) : Optional.empty();
+    }
+
     boolean isExpiring(Instant now) {
         long remaining = Duration.between(now, until).toSeconds();
         long lifetime = Duration.between(from, until).toSeconds();

@@ -52,11 +52,11 @@ public enum Notice {
             "Start the lagging peer, or repair its link. Otherwise it has to fetch a snapshot, which is slower.",
             "the-delta-logs-are-nearly-full"),
     SETTINGS_DIFFER(Danger.SAFE, "{} and another node differ in a setting", "", "a-setting-differs-between-nodes"),
-    TOKEN_SETTINGS_CHANGED(
+    STARTUP_CHECK_FAILS(
             Danger.SAFE,
-            "{} is not ready, because its settings reject the tokens that it has accepted before",
+            "{} has not become ready, because it could not serve likes with its settings",
             "",
-            "a-process-would-reject-its-users-tokens"),
+            "a-process-does-not-become-ready"),
     CELL_MISMATCH(
             Danger.UNKNOWN,
             "{} does not match the cell map of a gateway",

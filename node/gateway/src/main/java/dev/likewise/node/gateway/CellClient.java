@@ -7,6 +7,7 @@ import dev.likewise.node.api.ServerView;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.host.StartupChecks;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
@@ -16,6 +17,7 @@ import dev.likewise.replication.proto.Push;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** A gateway's client for all cells. It offers the same ports as a node's engine does. Thread-safe. */
 public final class CellClient implements Monitored, AutoCloseable {
@@ -54,6 +56,11 @@ public final class CellClient implements Monitored, AutoCloseable {
         writes = new RemoteWrites(cells, parts, reads, view, pauses);
         pauseWorker = supervisor.worker("pauses");
         ticker = supervisor.worker("gateway");
+    }
+
+    /** Returns why a gateway that has just started must not be ready; a {@linkplain StartupChecks startup check}. */
+    public Optional<String> unusableCell() {
+        return view.unusableCell();
     }
 
     /** Starts to connect to the cells, without waiting for them. */

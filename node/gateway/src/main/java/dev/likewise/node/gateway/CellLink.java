@@ -131,6 +131,8 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     /** {@code null} until the link is closed. */
     private volatile String closeReason;
 
+    private volatile boolean isRefused;
+
     /**
      * @param timeoutMillis the link is closed if the node sends nothing for this long
      */
@@ -324,6 +326,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
             Optional<String> rejection =
                     protocol.isEmpty() ? Optional.of(BUILD.mismatch(node)) : listener.rejection(status);
             if (rejection.isPresent()) {
+                isRefused = true;
                 close(rejection.get());
                 return;
             }
@@ -406,6 +409,11 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
         }
     }
 
+    /** Returns whether the link was closed because the settings of the two sides do not fit, and not by an outage. */
+    boolean isRefused() {
+        return isRefused;
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         close("the node has closed the connection");
@@ -425,6 +433,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof WebSocketClientHandshakeException rejected && rejected.response() != null) {
             int status = rejected.response().status().code();
+            isRefused |= status < 500;
             close(
                     status == 503
                             ? "the node is starting"
@@ -434,6 +443,7 @@ public final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketF
                                             : "the admin port of a node that supports gateways, and https if it uses TLS)"));
         } else {
             ConnectionFailure failure = ConnectionFailure.of(cause);
+            isRefused |= failure.kind().isTls();
             close(failure.reason()
                     + switch (failure.kind()) {
                         case UNTRUSTED, HOST_NAME ->

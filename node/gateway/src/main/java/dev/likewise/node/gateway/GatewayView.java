@@ -244,6 +244,22 @@ final class GatewayView implements ServerView {
                         : "the gateway cannot reach any cell; see its log");
     }
 
+    /**
+     * Returns why a gateway that has just started may be worse than its predecessor: it cannot use a cell, and that is
+     * not known to be an outage.
+     */
+    Optional<String> unusableCell() {
+        CellMap map = cells.map();
+        LinkPool links = cells.links();
+        return notReady()
+                .or(() -> map.cells().stream()
+                        .filter(cell -> cells.nearest(cell) == null
+                                && cell.urls().stream()
+                                        .anyMatch(url -> links.wasRefused(url) || links.isOnFirstAttempt(url)))
+                        .map(cell -> links.describeOutage(map, cell.name(), cell.urls()))
+                        .findFirst());
+    }
+
     /** Returns one message for each unreachable cell. */
     private List<String> unreachableCells() {
         return cells.map().cells().stream()

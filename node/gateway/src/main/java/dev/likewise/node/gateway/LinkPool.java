@@ -61,6 +61,8 @@ public final class LinkPool implements AutoCloseable {
     /** Why the last link to each URL was closed. An entry is removed once a link is up again. */
     private final Map<String, String> issues = new ConcurrentHashMap<>();
 
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
+
     private final Map<String, Long> redialNanos = new ConcurrentHashMap<>();
 
     /**
@@ -100,6 +102,11 @@ public final class LinkPool implements AutoCloseable {
     boolean isOnFirstAttempt(String url) {
         CellLink link = links.get(url);
         return issue(url).isEmpty() && (link == null || link.nodeState() == null);
+    }
+
+    /** Returns whether a link to this URL has ever been {@linkplain CellLink#isRefused refused}. */
+    boolean wasRefused(String url) {
+        return refused.contains(url);
     }
 
     /** Tells operators why a node does not serve reads for a cell. Returns an empty string if it does. */
@@ -150,6 +157,9 @@ public final class LinkPool implements AutoCloseable {
 
     private void redialLater(CellLink ended) {
         String url = ended.url();
+        if (ended.isRefused()) {
+            refused.add(url);
+        }
         if (!ended.closeReason().equals(issues.put(url, ended.closeReason()))) {
             LOG.warn("No link to {}: {}", url, ended.closeReason());
         }

@@ -35,6 +35,7 @@ import dev.likewise.node.telemetry.Tracing;
 import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                 backend.writes(),
                 auth.credentials(),
                 auth.readiness(),
+                new StartupChecks(),
                 rates,
                 new Cors(settings.ports().corsOrigins().stream()
                         .map(CorsOrigin::text)
@@ -173,9 +175,12 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                                 .findFirst()
                                 .orElse(Mount.NONE),
                         requests));
+        services.startup().require(auth.readiness()::notReady);
+        publicPort.tls().ifPresent(tls -> services.startup().require(() -> tls.whyInvalid(Instant.now())));
         for (Feature feature : features) {
             feature.start(publicPort);
         }
+        services.startup().complete();
     }
 
     /** Returns one kind of route of all features, for example {@code routes(Feature::adminRoutes)}. */
@@ -282,8 +287,13 @@ public final class FeatureHost implements Monitored, AutoCloseable {
     }
 
     private List<Monitored> components() {
-        List<Monitored> all = new ArrayList<>(
-                List.of(services.counters(), services.budgets(), auth, services.rates(), services.tracing()));
+        List<Monitored> all = new ArrayList<>(List.of(
+                services.counters(),
+                services.budgets(),
+                auth,
+                services.rates(),
+                services.tracing(),
+                services.startup()));
         publicPort.tls().ifPresent(all::add);
         adminPort.tls().ifPresent(all::add);
         all.addAll(features);

@@ -43,6 +43,7 @@ public record Services(
         WriteSubmitter writes,
         Credentials credentials,
         AuthReadiness authReadiness,
+        StartupChecks startup,
         RateLimits rates,
         Cors cors,
         ReadPool pool,
@@ -59,7 +60,7 @@ public record Services(
 
     /** Returns why clients should not use this process, or empty if they may. Peers and gateways ask {@link #view}. */
     public Optional<String> notReady() {
-        return view.notReady().or(authReadiness::notReady);
+        return view.notReady().or(startup::notReady);
     }
 
     public boolean isEnabled(FeatureName feature) {

@@ -14,12 +14,14 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.host.StartupChecks;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.net.BoundedCalls;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.LogThrottle;
 import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -31,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -68,6 +71,21 @@ public final class FilterHook implements AutoCloseable {
     @JsonInclude(NON_ABSENT)
     private record FilterCall(@JsonUnwrapped Record action, Optional<String> address, Optional<String> userAgent) {}
 
+    /** An ordinary call, so that a service needs no code for it. */
+    private static final byte[] PROBE = Json.bytes(Map.of(
+            "type",
+            "tap",
+            "post",
+            "likewise-probe",
+            "user",
+            "likewise-probe",
+            "address",
+            "127.0.0.1",
+            "user_agent",
+            "likewise"));
+
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+
     private final CommentSettings settings;
     private final Function<Request, InetAddress> clients;
     private final long timeoutMillis;
@@ -82,6 +100,10 @@ public final class FilterHook implements AutoCloseable {
     private final HttpClient client;
 
     private final HttpRequest.Builder template;
+
+    private final Worker probes;
+    private volatile boolean hasResponded;
+    private volatile String lastFailure = "no response yet";
 
     /**
      * @param timeoutMillis how long a call waits for its verdict
@@ -99,6 +121,7 @@ public final class FilterHook implements AutoCloseable {
             throws IOException {
         this.clients = clients;
         this.threads = supervisor.elasticPool("filter-hook");
+        this.probes = supervisor.worker("filter-probe");
         this.settings = settings;
         this.timeoutMillis = timeoutMillis;
         this.calls = calls;
@@ -160,6 +183,24 @@ public final class FilterHook implements AutoCloseable {
                     + " optionally after a scheme such as Basic)");
         }
         return token.contains(" ") ? token : "Bearer " + token;
+    }
+
+    /** If no like passes without a verdict, calls the service until it returns one, and makes readiness wait for it. */
+    void start(StartupChecks startup) {
+        if (settings.filterTaps().equals("reject")) {
+            probes.repeat(Duration.ZERO, PROBE_INTERVAL, () -> {
+                if (call(Client.TRUSTED, PROBE).get().isPresent()) {
+                    hasResponded = true;
+                    probes.cancel();
+                }
+            });
+            startup.require(
+                    () -> hasResponded
+                            ? Optional.empty()
+                            : Optional.of(
+                                    "filter-url has returned no verdict (" + lastFailure + "), and filter-taps rejects"
+                                            + " likes without one: check the service, filter-url, filter-token-file and filter-timeout"));
+        }
     }
 
     /** Returns whether taps need a verdict. */
@@ -267,6 +308,7 @@ public final class FilterHook implements AutoCloseable {
     }
 
     private void warn(String reason) {
+        lastFailure = reason;
         if (throttle.shouldLog(FilterOutcome.TIMEOUT)) {
             LOG.warn(
                     "filter-url returned no verdict ({}); falling back to filter-on-timeout or filter-taps. Check the filter service",
@@ -276,6 +318,7 @@ public final class FilterHook implements AutoCloseable {
 
     @Override
     public void close() {
+        probes.cancel();
         threads.shutdownNow();
     }
 }

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Siblings;
 import dev.likewise.node.cells.link.GatewayWrites;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.telemetry.MetricWriter;
 import java.io.IOException;
@@ -151,6 +152,11 @@ public final class SharedServices implements Feature {
     @Override
     public Optional<Reads.CountWatch> countWatch() {
         return Optional.of(followers);
+    }
+
+    @Override
+    public void start(HttpServer publicPort) {
+        admission.filter().start(services.startup());
     }
 
     @Override

@@ -98,7 +98,9 @@ public class AdmissionTest {
         hook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         hook.createContext("/", call -> {
             String hookRequest = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            hookRequests.add(hookRequest.contains(SENDER) ? hookRequest.replace(SENDER, "") : "no sender");
+            if (!hookRequest.contains("likewise-probe")) {
+                hookRequests.add(hookRequest.contains(SENDER) ? hookRequest.replace(SENDER, "") : "no sender");
+            }
             byte[] verdict = Json.bytes(Map.of("verdict", rejects.test(hookRequest) ? "reject" : "pass"));
             call.sendResponseHeaders(200, verdict.length);
             call.getResponseBody().write(verdict);

@@ -275,7 +275,6 @@ public final class Auth implements Monitored, AutoCloseable {
     public void checkHealth(HealthCheck check) {
         files.forEach(file -> file.checkHealth(check));
         provider.ifPresent(keys -> keys.checkHealth(check));
-        readiness.checkHealth(check);
         slowSignatures(jwt).ifPresent(check::warn);
         if (check.metrics().increase("likewise_logging_dropped_total", "log", "audit") > 0) {
             check.raise(Alert.AUDIT_LOG_INCOMPLETE, "", List.of(), check.node());

@@ -2,8 +2,6 @@ package dev.likewise.node.http.auth;
 
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.http.auth.TokenHistory.Value;
-import dev.likewise.node.telemetry.HealthCheck;
-import dev.likewise.node.telemetry.Notice;
 import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a process that has just started from being ready while it would reject its users' tokens, so that a rolling
  * update with a wrong setting stops there (ADR 0076). It needs the identity provider's keys, and settings that fit the
- * {@link TokenHistory}. Once it has both, neither a client nor the provider can make it unready again. Thread-safe.
+ * {@link TokenHistory}. Thread-safe.
  */
 public final class AuthReadiness {
     private static final Logger LOG = LoggerFactory.getLogger(AuthReadiness.class);
@@ -30,8 +28,6 @@ public final class AuthReadiness {
 
     /** The history of other processes; empty while a gateway has yet to receive it. */
     private volatile Optional<List<Value>> inherited = Optional.of(List.of());
-
-    private volatile boolean wasReady;
 
     /** @param verifier empty if the process uses no tokens */
     AuthReadiness(
@@ -75,17 +71,10 @@ public final class AuthReadiness {
 
     /** Returns why the process must not receive clients yet, with the remedy; empty if it may. Never blocks. */
     public Optional<String> notReady() {
-        if (wasReady) {
-            return Optional.empty();
-        }
-        Optional<String> reason = provider.flatMap(ProviderKeys::whyMissing)
+        return provider.flatMap(ProviderKeys::whyMissing)
                 .or(() -> inherited.isEmpty()
                         ? Optional.of("no node has reported yet which tokens the other gateways accept")
                         : conflict());
-        if (reason.isEmpty()) {
-            wasReady = true;
-        }
-        return reason;
     }
 
     private Optional<String> conflict() {
@@ -94,15 +83,5 @@ public final class AuthReadiness {
                         .toList(),
                 settings,
                 tokens.keys()));
-    }
-
-    /** Missing keys have their own alert. */
-    void checkHealth(HealthCheck check) {
-        if (notReady().isPresent()) {
-            conflict().ifPresent(reason -> {
-                check.raise(Notice.TOKEN_SETTINGS_CHANGED.issue(check.node(), reason + ".", List.of()));
-                check.warn(reason);
-            });
-        }
     }
 }

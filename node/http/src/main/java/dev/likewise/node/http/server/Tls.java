@@ -25,6 +25,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.security.interfaces.EdECKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -105,6 +106,11 @@ public final class Tls implements Monitored, AutoCloseable {
     public void checkHealth(HealthCheck check) {
         current.current().term().checkHealth(check);
         current.checkHealth(check);
+    }
+
+    /** Returns why clients reject the current certificate at this time, or empty if its dates are valid. */
+    public Optional<String> whyInvalid(Instant now) {
+        return current.current().term().whyInvalid(now);
     }
 
     /** Why the current files cannot be used; empty if they can. */

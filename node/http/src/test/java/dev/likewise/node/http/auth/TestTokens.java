@@ -59,7 +59,7 @@ public final class TestTokens {
         }
     }
 
-    static ECKey ec(String id) {
+    public static ECKey ec(String id) {
         try {
             return new ECKeyGenerator(Curve.P_256).keyID(id).generate();
         } catch (JOSEException e) {
@@ -125,11 +125,11 @@ public final class TestTokens {
         }
     }
 
-    static String signed(JWSAlgorithm algorithm, String id, Map<String, Object> claims, JWSSigner signer) {
+    public static String signed(JWSAlgorithm algorithm, String id, Map<String, Object> claims, JWSSigner signer) {
         return signed(new JWSHeader.Builder(algorithm).keyID(id).build(), claims, signer);
     }
 
-    static String signed(JWSHeader header, Map<String, Object> claims, JWSSigner signer) {
+    public static String signed(JWSHeader header, Map<String, Object> claims, JWSSigner signer) {
         try {
             JWSObject token = new JWSObject(header, new Payload(claims));
             token.sign(signer);

@@ -81,7 +81,7 @@ public final class StatusRoutes implements Feature {
         String best = services.view().hasServingSibling() ? "writes" : "reads";
         return switch (purpose == null ? best : purpose) {
             case "reads" ->
-                services.view().notReadable().or(services.authReadiness()::notReady).stream()
+                services.view().notReadable().or(services.startup()::notReady).stream()
                         .toList();
             case "writes" -> reasons(services);
             default -> throw ServiceException.field("for", "for: '" + purpose + "' (expected: reads or writes)");

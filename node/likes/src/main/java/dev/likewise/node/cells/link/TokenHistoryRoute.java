@@ -3,8 +3,8 @@ package dev.likewise.node.cells.link;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.TokenHistory;
-import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.json.Json;
 import java.util.List;
 
 /**
@@ -27,7 +27,7 @@ public final class TokenHistoryRoute implements Feature {
     @Override
     public List<RouteSpec> gatewayRoutes() {
         return List.of(InternalRoutes.route(PATH, services, request -> {
-            ofGateways.add(JsonBody.read(request.body(), Body.class).values());
+            ofGateways.add(Json.read(request.body(), Body.class).values());
             return new Body(ofGateways.values());
         }));
     }

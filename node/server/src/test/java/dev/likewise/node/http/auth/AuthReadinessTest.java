@@ -312,8 +312,7 @@ class AuthReadinessTest {
 
     @Test
     void rejectedTokensAndAnEmptyKeySetLeaveANodeReady() {
-        settings.put("jwt-refresh-interval", "100ms");
-        restart(Kind.NODE, Map.of());
+        node = cluster.bootstrap(nodeWith(Map.of()).with("jwt-refresh-interval", "100ms"));
         assertThat(like(token(Map.of("aud", "forum"))).status()).isEqualTo(401);
         assertThat(like(TestTokens.es256("forged", claims(Map.of()))).status()).isEqualTo(401);
         settle();

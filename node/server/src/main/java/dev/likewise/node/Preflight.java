@@ -54,7 +54,7 @@ public final class Preflight {
         List<String> warnings = checkFiles(config);
         try {
             new DataHome(config).check();
-            return requireReady(warnings, Auth.probe(config.api().auth(), Optional.of(config.data())));
+            return requireReady(warnings, Auth.probe(config.api(), Optional.of(config.data())));
         } catch (DiskException | IOException e) {
             throw new StartException(e.getMessage(), e);
         }
@@ -64,7 +64,7 @@ public final class Preflight {
     public static List<String> checkSettings(NodeConfig config) {
         List<String> warnings = checkFiles(config);
         try {
-            Auth.Probe probe = Auth.probe(config.api().auth(), Optional.empty());
+            Auth.Probe probe = Auth.probe(config.api(), Optional.empty());
             warnings.addAll(probe.warnings());
             probe.notReady().ifPresent(warnings::add);
             return warnings;
@@ -101,7 +101,7 @@ public final class Preflight {
         requireKeys(config.api(), Optional.empty());
         LinkPool.requireUsableFiles(config.cells());
         requireLocal(config.api().ports());
-        return requireReady(warnings(config), Auth.probe(config.api().auth(), Optional.empty()));
+        return requireReady(warnings(config), Auth.probe(config.api(), Optional.empty()));
     }
 
     private static List<String> requireReady(List<String> warnings, Auth.Probe probe) throws IOException {

@@ -76,8 +76,7 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                 "likewise.region", backend.view().regionName(),
                 "likewise.node", backend.view().name()));
         RateLimits rates = new RateLimits(settings.rates(), backend.nanos());
-        auth = Auth.start(
-                settings.auth(), backend.clock(), counters, budgets, supervisor, new AuditLog(rates::clientOf));
+        auth = Auth.start(settings, backend.clock(), counters, budgets, supervisor, new AuditLog(rates::clientOf));
         loops = new EventLoops(settings.serving().eventLoops(), supervisor);
         services = new Services(
                 settings,
@@ -88,9 +87,11 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                 auth.readiness(),
                 new StartupChecks(),
                 rates,
-                new Cors(settings.ports().corsOrigins().stream()
-                        .map(CorsOrigin::text)
-                        .toList()),
+                new Cors(
+                        settings.ports().corsOrigins().stream()
+                                .map(CorsOrigin::text)
+                                .toList(),
+                        auth.readiness()::recordOrigin),
                 new ReadPool(
                         settings.serving().readThreads(),
                         budgets.of(Resource.QUEUED_READS),

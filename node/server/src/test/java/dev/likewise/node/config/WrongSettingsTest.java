@@ -55,6 +55,7 @@ class WrongSettingsTest {
             refuses | jwt-ca-file={secret}, jwt-cache-file={secret}, jwt-jwks-file={secret}, jwt-secret-file={missing}
             refuses | filter-token-file={missing}, cell-token-file={missing}, cell-ca-file={secret}
             unready | jwt-issuer={url}/shpo, jwt-jwks-url={url}/kesy, jwt-audience=lieks, jwt-user-claim=email
+            unready | cors-origins=https://www.exmple
             unready | filter-url={url}/fliter, filter-token-file={secret}, filter-timeout=1ms, cell-url=a={url}
             serves | cell=a, peer=127.0.0.1:1, advertise-gossip=127.0.0.1:1, advertise-http=http://127.0.0.1:1
             serves | region-url=eu=http://127.0.0.1:1, count-cache=1min, jwt-scope-claim=rolse, jwt-allow-anonymous=true
@@ -67,7 +68,7 @@ class WrongSettingsTest {
             serves | acks=node, acks-timeout=10ms, forward-timeout=10ms, max-clock-drift=0ms, link-timeout=1h
             serves | log-retention-bytes=0, events-retention=0ms, tap-age-limit=0ms, anti-entropy-interval=1ms
             serves | http-idle-timeout=1s, pause-threshold=1h, drain-notice=1ms, drain-timeout=0ms, live-tick=1min
-            serves | log-format=json, log-level=error, access-log=true, cors-origins=https://www.exmple
+            serves | log-format=json, log-level=error, access-log=true
             """;
 
     @TempDir

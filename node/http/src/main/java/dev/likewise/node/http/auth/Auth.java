@@ -2,6 +2,7 @@ package dev.likewise.node.http.auth;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
@@ -48,13 +49,9 @@ public final class Auth implements Monitored, AutoCloseable {
     private final List<Worker> workers = new ArrayList<>();
 
     private Auth(
-            AuthSettings settings,
-            Clock clock,
-            HttpCounters counters,
-            Budgets budgets,
-            Supervisor supervisor,
-            AuditLog log)
+            ApiSettings api, Clock clock, HttpCounters counters, Budgets budgets, Supervisor supervisor, AuditLog log)
             throws IOException {
+        AuthSettings settings = api.auth();
         this.log = log;
         jwt = settings.jwt();
         provider = jwt.flatMap(JwtSettings::providerSetting).isPresent()
@@ -90,7 +87,7 @@ public final class Auth implements Monitored, AutoCloseable {
         // Threads start last, so that no exception leaves one running.
         Worker watch = supervisor.worker("auth-files");
         workers.add(watch);
-        readiness = new AuthReadiness(settings, verifier, provider, watch);
+        readiness = new AuthReadiness(api, verifier, provider, watch);
         files.forEach(file -> watch.repeat(Duration.ofMillis(POLL_MILLIS), file::poll));
         watch.repeat(AuditLog.INTERVAL, log::flush);
         provider.ifPresent(keys -> {
@@ -108,7 +105,7 @@ public final class Auth implements Monitored, AutoCloseable {
      * @throws IOException if a file cannot be used, in which case no thread is left running
      */
     public static Auth start(
-            AuthSettings settings,
+            ApiSettings settings,
             Clock clock,
             HttpCounters counters,
             Budgets budgets,
@@ -157,7 +154,8 @@ public final class Auth implements Monitored, AutoCloseable {
      * @param data the data directory of a node
      * @throws IOException if a file cannot be used
      */
-    public static Probe probe(AuthSettings settings, Optional<Path> data) throws IOException {
+    public static Probe probe(ApiSettings api, Optional<Path> data) throws IOException {
+        AuthSettings settings = api.auth();
         List<String> warnings = new ArrayList<>();
         slowSignatures(settings.jwt()).ifPresent(warnings::add);
         Stream<TokenHistory.Value> keys = KeySet.read(settings.jwtSettings()).values();
@@ -173,8 +171,7 @@ public final class Auth implements Monitored, AutoCloseable {
         if (settings.visitors().isPresent()) {
             keys = Stream.concat(keys, VisitorTokens.values(settings.visitors().get()));
         }
-        return new Probe(
-                TokenHistory.conflict(data.map(TokenHistory::read).orElse(List.of()), settings, keys), warnings);
+        return new Probe(TokenHistory.conflict(data.map(TokenHistory::read).orElse(List.of()), api, keys), warnings);
     }
 
     private static Optional<String> slowSignatures(Optional<JwtSettings> jwt) {

@@ -1,6 +1,6 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.config.AuthSettings;
+import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.http.auth.TokenHistory.Value;
 import dev.likewise.node.work.Worker;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class AuthReadiness {
     private static final Logger LOG = LoggerFactory.getLogger(AuthReadiness.class);
     private static final Duration SAVE_DELAY = Duration.ofMillis(10);
 
-    private final AuthSettings settings;
+    private final ApiSettings settings;
     private final Optional<TokenVerifier> verifier;
     private final Optional<ProviderKeys> provider;
     private final Worker worker;
@@ -31,7 +31,7 @@ public final class AuthReadiness {
 
     /** @param verifier empty if the process uses no tokens */
     AuthReadiness(
-            AuthSettings settings, Optional<TokenVerifier> verifier, Optional<ProviderKeys> provider, Worker worker) {
+            ApiSettings settings, Optional<TokenVerifier> verifier, Optional<ProviderKeys> provider, Worker worker) {
         this.settings = settings;
         this.verifier = verifier;
         this.provider = provider;
@@ -41,6 +41,11 @@ public final class AuthReadiness {
     /** Returns the history of this process; empty if it uses no tokens. */
     public Optional<TokenHistory> history() {
         return verifier.map(TokenVerifier::history);
+    }
+
+    /** Records that a page of this origin, which {@code cors-origins} lists, has sent a request. */
+    public void recordOrigin(String origin) {
+        history().ifPresent(history -> history.add(List.of(Value.ofOrigin(origin))));
     }
 
     /** Continues the history in a node's data directory. Call it before the ports open. Blocks. */

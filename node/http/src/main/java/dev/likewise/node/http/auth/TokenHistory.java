@@ -2,9 +2,11 @@ package dev.likewise.node.http.auth;
 
 import dev.likewise.common.CheckedText;
 import dev.likewise.common.PrivateFiles;
+import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.ClaimSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
+import dev.likewise.node.config.CorsOrigin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * The values of settings that accepted tokens have needed (ADR 0076). They reveal a mistyped audience, claim or source
- * of keys before any token is rejected. Only valid tokens add values, and no value identifies a user. Thread-safe.
+ * of keys before any token is rejected. Only valid tokens and allowed origins add values, and no value identifies a user.
+ * Thread-safe.
  */
 public final class TokenHistory {
     /** The name of the file in a node's data directory. */
@@ -38,6 +41,10 @@ public final class TokenHistory {
         /** A setting that names keys may change if the keys stay, and its keys may change if the setting stays. */
         static Value ofKey(String setting, String fingerprint) {
             return new Value(setting, KEY + Integer.toHexString(fingerprint.hashCode()));
+        }
+
+        static Value ofOrigin(String origin) {
+            return new Value("cors-origins", origin);
         }
     }
 
@@ -88,10 +95,16 @@ public final class TokenHistory {
      *
      * @param keys the {@linkplain Value#ofKey keys} to which the settings lead
      */
-    static Optional<String> conflict(Collection<Value> history, AuthSettings settings, Stream<Value> keys) {
+    static Optional<String> conflict(Collection<Value> history, ApiSettings api, Stream<Value> keys) {
+        AuthSettings settings = api.auth();
         List<Value> current = new ArrayList<>(keySources(settings).values());
         keys.forEach(current::add);
         settings.jwt().map(JwtSettings::claims).ifPresent(claims -> current.addAll(valuesOf(claims)));
+        List<String> origins =
+                api.ports().corsOrigins().stream().map(CorsOrigin::text).toList();
+        if (!origins.contains("*")) {
+            origins.forEach(origin -> current.add(Value.ofOrigin(origin)));
+        }
         return current.stream()
                 .map(Value::setting)
                 .filter(setting -> of(setting, history).findAny().isPresent()
@@ -99,9 +112,9 @@ public final class TokenHistory {
                 .sorted()
                 .findFirst()
                 .map(setting -> setting + " is " + describe(setting, current)
-                        + ", but the tokens that were accepted so far need " + describe(setting, history)
+                        + ", but the requests that were accepted so far need " + describe(setting, history)
                         + ": correct it. If the change is deliberate, start the process and send one request to its"
-                        + " public port with a token that needs the new value");
+                        + " public port whose token or Origin needs the new value");
     }
 
     private static List<Value> valuesOf(ClaimSettings claims) {

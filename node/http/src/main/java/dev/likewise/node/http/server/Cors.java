@@ -9,12 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** The CORS policy: which other origins may use the server from a browser. Immutable. */
 public final class Cors {
     /** Allows no other origin. */
-    public static final Cors NONE = new Cors(List.of());
+    public static final Cors NONE = new Cors(List.of(), origin -> {});
 
     /** Allows the pages that this machine serves itself, whatever their port. */
     public static final String THIS_MACHINE = "localhost";
@@ -36,8 +37,14 @@ public final class Cors {
 
     private final Map<String, HeaderBlock> byOrigin = new HashMap<>();
 
-    /** @param origins each a value of {@code Origin} in lower case, a star for all, or {@link #THIS_MACHINE} */
-    public Cors(List<String> origins) {
+    private final Consumer<String> onUse;
+
+    /**
+     * @param origins each a value of {@code Origin} in lower case, a star for all, or {@link #THIS_MACHINE}
+     * @param onUse receives the origin of each request that has a listed one; must not block
+     */
+    public Cors(List<String> origins, Consumer<String> onUse) {
+        this.onUse = onUse;
         origins.forEach(origin -> byOrigin.put(origin, allowing(origin)));
     }
 
@@ -64,6 +71,7 @@ public final class Cors {
             return HeaderBlock.EMPTY;
         }
         if (byOrigin.containsKey(origin)) {
+            onUse.accept(origin);
             return byOrigin.get(origin);
         }
         // Under an app's own scheme, a browser may keep the capitals of the host, and it expects them back.

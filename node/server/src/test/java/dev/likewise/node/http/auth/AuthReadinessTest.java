@@ -226,7 +226,7 @@ class AuthReadinessTest {
     void settingsThatRejectEarlierTokensStopTheProcess(Kind kind) {
         startAndLike(kind);
 
-        assertStopsAt(kind, Map.of("jwt-audience", "lieks"), "jwt-audience is 'lieks', but the tokens");
+        assertStopsAt(kind, Map.of("jwt-audience", "lieks"), "jwt-audience is 'lieks', but the requests");
         assertStopsAt(kind, Map.of("jwt-user-claim", "sbu"), "jwt-user-claim is 'sbu'");
         assertStopsAt(kind, Map.of("jwt-scope-claim", "role"), "jwt-scope-claim is 'role'");
         assertStopsAt(kind, Map.of("jwt-jwks-url", base + "/staff/keys"), "jwt-jwks-url is '" + base);

@@ -310,6 +310,9 @@ groups:
           unless on (instance) likewise_store_damaged > 0
           unless on (instance) likewise_worker_stopped > 0
           unless on (instance) likewise_cluster_conflicts > 0
+          or likewise_startup_pending == 1
+            unless on (instance) likewise:instance:rejecting
+            unless on (instance) likewise_certificate_remaining_seconds < 0
         for: 1m
         labels:
           severity: critical

@@ -35,7 +35,6 @@ import dev.likewise.node.telemetry.Tracing;
 import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -177,7 +176,10 @@ public final class FeatureHost implements Monitored, AutoCloseable {
                                 .orElse(Mount.NONE),
                         requests));
         services.startup().require(auth.readiness()::notReady);
-        publicPort.tls().ifPresent(tls -> services.startup().require(() -> tls.whyInvalid(Instant.now())));
+        publicPort
+                .tls()
+                .ifPresent(tls -> services.startup()
+                        .require(() -> tls.whyInvalid(services.clock().instant())));
         for (Feature feature : features) {
             feature.start(publicPort);
         }

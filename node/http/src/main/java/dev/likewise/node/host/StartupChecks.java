@@ -1,6 +1,7 @@
 package dev.likewise.node.host;
 
 import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.telemetry.Notice;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class StartupChecks implements Monitored {
         if (!areComplete) {
             return Optional.of("the features are starting");
         }
-        for (Supplier<Optional<String>> check : pending) {
+        for (Supplier<Optional<String>> check : List.copyOf(pending)) {
             Optional<String> reason = check.get();
             if (reason.isPresent()) {
                 return reason;
@@ -44,6 +45,14 @@ public final class StartupChecks implements Monitored {
             pending.remove(check);
         }
         return Optional.empty();
+    }
+
+    @Override
+    public void writeMetrics(MetricWriter out) {
+        out.gauge(
+                        "likewise_startup_pending",
+                        "1 until this process has shown that it can serve likes with its settings, then 0.")
+                .is(notReady().isPresent() ? 1 : 0);
     }
 
     @Override

@@ -221,12 +221,13 @@ class OnePagePerCauseTest {
                         dir.resolve("test.yml").toFile(),
                         Map.of(
                                 "rule_files",
-                                        List.of(ROOT.resolve("docker/prometheus/rules")
-                                                        .toAbsolutePath() + "/*.yml"),
+                                List.of(ROOT.resolve("docker/prometheus/rules").toAbsolutePath() + "/*.yml"),
                                 "group_eval_order",
                                 List.of("likewise-error-budgets", "likewise", "likewise-gateways"),
-                                "evaluation_interval", minutesPerStep + "m",
-                                "tests", List.of(test)));
+                                "evaluation_interval",
+                                minutesPerStep + "m",
+                                "tests",
+                                List.of(test)));
         series.clear();
         assertThat(new Promtool().errors(dir, "", "test", "rules", "test.yml")).isEmpty();
     }
@@ -245,6 +246,14 @@ class OnePagePerCauseTest {
 
     private void scrapeOnly(String region) {
         scraped = node -> node.region().equals(region);
+    }
+
+    @Test
+    void processThatStaysUnreadyWithAWrongSetting() throws Exception {
+        addTwoCellsWithGateways();
+        named("us-g1").forEach(gateway -> export(gateway, "likewise_startup_pending", step -> step < START ? 0 : 1));
+
+        assertPages("{alertname='LikewiseNotWritable',instance='us-g1',job='likewise-gateways'}");
     }
 
     @Test

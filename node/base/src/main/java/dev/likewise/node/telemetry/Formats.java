@@ -14,14 +14,9 @@ public final class Formats {
 
     private Formats() {}
 
-    /** Quotes a value as one word for a POSIX shell. */
-    public static String quoted(Object word) {
-        return ShellWords.quoted(word);
-    }
-
     /** Quotes the absolute form of a path. */
     public static String path(Path path) {
-        return quoted(path.toAbsolutePath().normalize());
+        return ShellWords.quoted(path.toAbsolutePath().normalize());
     }
 
     /** Formats a duration in a single unit: {@code 3 days}, {@code 30 h}, {@code 5 min} or {@code 12 s}. */
@@ -62,7 +57,7 @@ public final class Formats {
      * Returns the command that runs the CLI on this machine. The launcher passes its own path if it is not on the PATH.
      */
     public static String program() {
-        return quoted(System.getProperty("likewise.program", "likewise"));
+        return ShellWords.quoted(System.getProperty("likewise.program", "likewise"));
     }
 
     /** Returns whether this is the main process of a systemd service. */
@@ -72,6 +67,8 @@ public final class Formats {
 
     /** Lets a command read this process's files. A service has its own user, under which nobody logs in. */
     public static String asOwnUser(String command) {
-        return isSystemdService() ? "sudo -u " + quoted(System.getProperty("user.name")) + " " + command : command;
+        return isSystemdService()
+                ? "sudo -u " + ShellWords.quoted(System.getProperty("user.name")) + " " + command
+                : command;
     }
 }

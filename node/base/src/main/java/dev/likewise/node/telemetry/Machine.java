@@ -1,6 +1,7 @@
 package dev.likewise.node.telemetry;
 
 import dev.likewise.common.HostPort;
+import dev.likewise.common.ShellWords;
 import dev.likewise.node.telemetry.Health.Step;
 
 /**
@@ -28,6 +29,6 @@ public record Machine(String node, String admin, Step start) {
 
     /** Returns a {@code likewise} command for this node. The CLI finds the token and the CA in its own environment. */
     public String command(String words) {
-        return Formats.program() + " " + words + " --admin " + Formats.quoted(admin);
+        return Formats.program() + " " + words + " --admin " + ShellWords.quoted(admin);
     }
 }

@@ -1,6 +1,6 @@
 package dev.likewise.node.runtime.cluster;
 
-import static dev.likewise.node.telemetry.Formats.quoted;
+import static dev.likewise.common.ShellWords.quoted;
 
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.MemberTable;

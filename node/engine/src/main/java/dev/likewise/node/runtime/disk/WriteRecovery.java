@@ -1,6 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
 import dev.likewise.common.PrivateFiles;
+import dev.likewise.common.ShellWords;
 import dev.likewise.common.Trees;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Writes.SubmitResult;
@@ -171,7 +172,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                                 + machine.command("import " + Formats.path(report.unreplicatedFile()) + force))));
         steps.add(machine.shell(
                 "once you need nothing else from it, remove the store:",
-                salvage + " --remove " + Formats.quoted(dir.getFileName())));
+                salvage + " --remove " + ShellWords.quoted(dir.getFileName())));
         return steps;
     }
 

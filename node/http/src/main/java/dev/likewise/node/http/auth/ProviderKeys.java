@@ -11,10 +11,10 @@ import com.nimbusds.jose.proc.SecurityContext;
 import dev.likewise.common.CheckedText;
 import dev.likewise.common.PrivateFiles;
 import dev.likewise.common.ProtectedFiles;
+import dev.likewise.common.ShellWords;
 import dev.likewise.common.Trees;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.telemetry.Alert;
-import dev.likewise.node.telemetry.Formats;
 import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -294,7 +294,7 @@ final class ProviderKeys implements Monitored {
     public void checkHealth(HealthCheck check) {
         problem().ifPresent(reason -> {
             Step fetch = check.machine()
-                    .shell("check what the provider responds:", "curl -iL " + Formats.quoted(endpoint.url()));
+                    .shell("check what the provider responds:", "curl -iL " + ShellWords.quoted(endpoint.url()));
             check.raise(
                     keys.size() == 0 ? Alert.NO_PROVIDER_KEYS : Alert.PROVIDER_KEYS_STALE,
                     reason,

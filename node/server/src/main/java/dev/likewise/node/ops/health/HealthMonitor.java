@@ -1,7 +1,8 @@
 package dev.likewise.node.ops.health;
 
-import static dev.likewise.node.telemetry.Formats.quoted;
+import static dev.likewise.common.ShellWords.quoted;
 
+import dev.likewise.common.ShellWords;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -142,7 +143,7 @@ public final class HealthMonitor implements Monitored, AutoCloseable {
         return new Step(
                 "On " + node + ", if it is not running, start its container or service. If you started it by hand:",
                 "cd " + quoted(Path.of("").toAbsolutePath()) + " && " + Formats.program() + " node "
-                        + config.flags().stream().map(Formats::quoted).collect(Collectors.joining(" ")));
+                        + config.flags().stream().map(ShellWords::quoted).collect(Collectors.joining(" ")));
     }
 
     private static Optional<String> ownUnit() {

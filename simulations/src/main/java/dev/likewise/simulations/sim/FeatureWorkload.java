@@ -213,7 +213,8 @@ final class FeatureWorkload {
                             status == CommentStatus.DELETED
                                     ? Comment.delete()
                                     : Comment.moderate(status, row.comment().version())));
-                    writes.addAll(writesOf(node, postOf(key), MODERATOR).afterVerdict(row, status, true));
+                    CommentWrites planner = writesOf(node, postOf(key), MODERATOR);
+                    writes.addAll(planner.afterVerdict(row, status, planner.reportedVersions(row)));
                     world.discussions.moderated(key, status);
                     write(node, postOf(key), MODERATOR, writes);
                 });
@@ -224,8 +225,9 @@ final class FeatureWorkload {
         undeleted(node, key).ifPresent(row -> {
             String author = row.comment().author();
             List<RegisterUpdate> writes = new ArrayList<>(List.of(RegisterUpdate.change(key, Comment.delete())));
-            writes.addAll(writesOf(node, postOf(key), author)
-                    .afterVerdict(row, CommentStatus.DELETED, world.mutation.deletionClosesReports()));
+            CommentWrites planner = writesOf(node, postOf(key), author);
+            List<String> closed = world.mutation.deletionClosesReports() ? planner.reportedVersions(row) : List.of();
+            writes.addAll(planner.afterVerdict(row, CommentStatus.DELETED, closed));
             write(node, postOf(key), author, writes);
         });
     }

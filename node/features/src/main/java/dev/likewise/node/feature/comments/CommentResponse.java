@@ -44,6 +44,11 @@ record CommentResponse(
         @JsonInclude(NON_DEFAULT) boolean pinned) {
     /** Blocks on disk I/O. */
     static CommentResponse of(Discussion discussion, CommentRow row) {
+        return of(discussion, row, row.comment().version());
+    }
+
+    /** @param version that of a {@linkplain CommentWrites#reviewVersion review} */
+    static CommentResponse of(Discussion discussion, CommentRow row, String version) {
         Comment comment = row.comment();
         Optional<Comment> content = comment.author().isEmpty() ? Optional.empty() : Optional.of(comment);
         Subject likes = Subject.likesOfComment(row.id());
@@ -54,7 +59,7 @@ record CommentResponse(
                 row.isReply() ? Optional.of(row.threadId()) : Optional.empty(),
                 content.map(Comment::author),
                 content.map(Comment::text),
-                content.map(Comment::version),
+                content.map(shown -> version),
                 discussion.mention(row),
                 Instant.ofEpochMilli(CommentIds.millis(row.id())),
                 Optional.of(comment.editedMillis())

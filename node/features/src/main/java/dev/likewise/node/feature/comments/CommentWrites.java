@@ -49,22 +49,40 @@ public record CommentWrites(Discussion discussion) {
                         : Optional.empty());
     }
 
+    /** Returns the versions of the reported texts that a review of a comment shows. */
+    public List<String> reportedVersions(CommentRow row) {
+        return discussion.reader().elementsAfter(Subject.reportedTexts(row.id()), "", REPORTED_TEXTS_REVIEWED).stream()
+                .map(copy -> copy.element())
+                .toList();
+    }
+
+    /** Returns the version of a review. It also identifies the reported texts that differ from the comment's own. */
+    static String reviewVersion(CommentRow row, List<String> reported) {
+        String own = row.status() == CommentStatus.DELETED && !reported.isEmpty()
+                ? reported.get(0)
+                : row.comment().version();
+        return reported.stream().allMatch(own::equals)
+                ? own
+                : Comment.versionOf(own + " " + String.join(" ", reported));
+    }
+
     /**
      * Returns the updates that follow a successful verdict or deletion. Only a visible comment stays pinned.
      *
-     * @param isReview whether a moderator has decided, which closes the reports unless the comment is left pending
+     * @param reviewed the versions that a moderator has read, whose reports are closed unless the comment is left pending
      */
-    public List<RegisterUpdate> afterVerdict(CommentRow row, CommentStatus status, boolean isReview) {
+    public List<RegisterUpdate> afterVerdict(CommentRow row, CommentStatus status, List<String> reviewed) {
         RegisterReader reader = discussion.reader();
         List<RegisterUpdate> writes = new ArrayList<>();
         RegisterKey pin = RegisterKey.pin(discussion.post(), row.id());
         if (status != CommentStatus.VISIBLE && reader.register(pin).present()) {
             writes.add(RegisterUpdate.set(pin, false));
         }
-        if (isReview && status != CommentStatus.PENDING) {
-            Subject copies = Subject.reportedTexts(row.id());
-            reader.elementsAfter(copies, "", REPORTED_TEXTS_REVIEWED)
-                    .forEach(copy -> writes.add(RegisterUpdate.set(new RegisterKey(copies, copy.element()), false)));
+        if (status != CommentStatus.PENDING) {
+            reviewed.stream()
+                    .map(version -> new RegisterKey(Subject.reportedTexts(row.id()), version))
+                    .filter(copy -> reader.register(copy).present())
+                    .forEach(copy -> writes.add(RegisterUpdate.set(copy, false)));
         }
         return writes;
     }

@@ -94,7 +94,7 @@ final class ModerationRoutes {
                 throw ServiceException.field(
                         ErrorCode.CONFLICT,
                         VERSION,
-                        "version: the comment has a different text now; read it again before you decide");
+                        "version: the comment has a different text or new reported texts now; read it again before you decide");
             } else if (isRelease
                     && comment.status() != CommentStatus.PENDING
                     && (comment.status() != status || comment.locked())) {
@@ -131,11 +131,19 @@ final class ModerationRoutes {
                         ErrorCode.NOT_ALLOWED,
                         "only its author, the post's author or a moderator can delete a comment");
             }
-            applyVerdict(request, responder, discussion, row, Verdict.DELETION, moderator, result -> {
-                Session session =
-                        CommentRequests.sessionAfter(discussion, new CommentRow(row.key(), Comment.DELETED), result);
-                responder.respond(Responses.noContent().with(Responses.SESSION, SessionToken.encode(user, session)));
-            });
+            applyVerdict(
+                    request,
+                    responder,
+                    discussion,
+                    row,
+                    Verdict.DELETION,
+                    moderator ? List.of(row.comment().version()) : List.of(),
+                    result -> {
+                        Session session = CommentRequests.sessionAfter(
+                                discussion, new CommentRow(row.key(), Comment.DELETED), result);
+                        responder.respond(
+                                Responses.noContent().with(Responses.SESSION, SessionToken.encode(user, session)));
+                    });
         });
     }
 
@@ -203,13 +211,20 @@ final class ModerationRoutes {
 
     private void setStatus(Request request, Responder responder, Discussion discussion, String id, Verdict verdict) {
         CommentRow row = discussion.require(id, any -> true);
+        List<String> reported = new CommentWrites(discussion).reportedVersions(row);
+        String read = verdict.version().orElseThrow();
+        boolean hasReadAll = read.equals(CommentWrites.reviewVersion(row, reported));
+        Verdict onText = hasReadAll
+                ? new Verdict(
+                        verdict.status(), Optional.of(row.comment().version()), verdict.locked(), verdict.isRelease())
+                : verdict;
         applyVerdict(
                 request,
                 responder,
                 discussion,
                 row,
-                withinRules(verdict, discussion.post(), row),
-                !verdict.isRelease(),
+                withinRules(onText, discussion.post(), row),
+                verdict.isRelease() ? List.of() : hasReadAll ? reported : List.of(read),
                 result -> respond(responder, discussion, after(row, result)));
     }
 
@@ -241,7 +256,7 @@ final class ModerationRoutes {
      * Writes a verdict and then updates the rows that refer to the comment. The shard's writer compares the version, so
      * no edit can intervene between the comparison and the write. Blocks on disk I/O.
      *
-     * @param isReview false for authors and filter services, who have not seen the reports, so that those stay open
+     * @param reviewed see {@link CommentWrites#afterVerdict}; none for authors and filter services
      */
     private void applyVerdict(
             Request request,
@@ -249,10 +264,10 @@ final class ModerationRoutes {
             Discussion discussion,
             CommentRow row,
             Verdict verdict,
-            boolean isReview,
+            List<String> reviewed,
             Consumer<WriteResult> onDurable) {
         CommentStatus status = verdict.status();
-        List<RegisterUpdate> cleanup = new CommentWrites(discussion).afterVerdict(row, status, isReview);
+        List<RegisterUpdate> cleanup = new CommentWrites(discussion).afterVerdict(row, status, reviewed);
         shared.writer()
                 .write(request, responder, List.of(RegisterUpdate.change(row.key(), verdict.change())), result -> {
                     Comment stored = after(row, result).comment();

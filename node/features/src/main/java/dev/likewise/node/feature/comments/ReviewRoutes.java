@@ -152,7 +152,14 @@ final class ReviewRoutes {
                 .toList();
         Optional<CommentReport> appeal = discussion.appealOf(row);
         return new ReviewedComment(
-                CommentResponse.of(discussion, row),
+                CommentResponse.of(
+                        discussion,
+                        row,
+                        CommentWrites.reviewVersion(
+                                stored,
+                                copies.stream()
+                                        .map(copy -> Comment.versionOf(copy.text()))
+                                        .toList())),
                 Math.max(0, reader.counterEntries(Subject.reports(row.id())).count() - (appeal.isPresent() ? 1 : 0)),
                 reasons,
                 earlierTexts,

@@ -244,6 +244,29 @@ class ModerationTest extends SingleNodeFixture {
         return node.reads().elementsAfter(Subject.reportedTexts(id), "", 100);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"visible", "deleted"})
+    void verdictClosesNoReportThatItsModeratorHasNotRead(String status) {
+        String id = alice.comment(post, "harmless");
+        report(bob, id);
+        String read = queue().get(0).get("version").asText();
+        alice.edit(post, id, "threat").is(200);
+        report(author, id);
+        if (status.equals("deleted")) {
+            alice.call("DELETE", comments(post) + "/" + id).is(204);
+        } else {
+            alice.edit(post, id, "harmless").is(200);
+        }
+
+        moderator.moderate(post, id, status, read).is(200);
+
+        assertThat(queue().toString()).contains("threat");
+        moderator
+                .moderate(post, id, status, queue().get(0).get("version").asText())
+                .is(200);
+        assertThat(queue()).isEmpty();
+    }
+
     @Test
     void verdictOnStaleVersionIsRejected() {
         author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))

@@ -5,6 +5,7 @@ import dev.likewise.cli.base.AdminOptions;
 import dev.likewise.cli.base.ClientCommand;
 import dev.likewise.cli.base.Confirmation;
 import dev.likewise.cli.base.DurationConverter.LongPeriod;
+import dev.likewise.cli.client.Rejected;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.consumer.archive.ArchiveOptions;
 import dev.likewise.cli.consumer.archive.ArchiveStorage;
@@ -56,6 +57,8 @@ public final class BackupCommand extends ClientCommand {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,254}");
     private static final Duration PREPARATION_TIMEOUT = Duration.ofDays(1);
+
+    private static final Duration BUSY_PAUSE = Duration.ofSeconds(2);
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(2);
 
     @Option(
@@ -191,11 +194,7 @@ public final class BackupCommand extends ClientCommand {
         for (int i = 0; ; i++) {
             Backup backup;
             try {
-                backup = sources.get(i)
-                        .client
-                        .withTimeout(timeoutOr(PREPARATION_TIMEOUT))
-                        .beginBackup()
-                        .value();
+                backup = begin(sources.get(i), i == sources.size() - 1, output);
             } catch (Failure e) {
                 if (i == sources.size() - 1) {
                     throw e;
@@ -211,6 +210,24 @@ public final class BackupCommand extends ClientCommand {
                         (e instanceof IOException io ? ArchiveOptions.unusable(LOCATION, to, io) : e).getMessage();
                 report(sources.get(i), backup, Optional.of(reason), output);
                 throw e;
+            }
+        }
+    }
+
+    /** @param waits whether to wait for another backup, since the runs of two schedules often begin together */
+    private Backup begin(Source source, boolean waits, Output output) {
+        Duration timeout = timeoutOr(PREPARATION_TIMEOUT);
+        for (Duration waited = Duration.ZERO; ; waited = waited.plus(BUSY_PAUSE)) {
+            try {
+                return source.client.withTimeout(timeout).beginBackup().value();
+            } catch (Failure e) {
+                if (!waits || !Rejected.isBackupRunning(e) || waited.compareTo(timeout) >= 0) {
+                    throw e;
+                }
+                if (waited.isZero()) {
+                    output.note("waiting for another backup of " + source.status.node() + " to finish");
+                }
+                shell.time().pause(BUSY_PAUSE);
             }
         }
     }

@@ -56,6 +56,11 @@ public final class Rejected extends Failure {
         return failure instanceof Rejected rejected && rejected.problem.type().equals(WRONG_CLUSTER);
     }
 
+    /** Whether a node has rejected a backup because it is still serving another one. */
+    public static boolean isBackupRunning(Failure failure) {
+        return failure instanceof Rejected rejected && rejected.problem.type().equals("backup-running");
+    }
+
     @Override
     public boolean isTemporary() {
         return problem.isTemporary();

@@ -12,6 +12,7 @@ import dev.likewise.common.CheckedText;
 import dev.likewise.common.Trees;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Backups;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.testing.TestCredentials;
 import dev.likewise.testkit.Slow;
@@ -361,12 +362,24 @@ class BackupCommandTest {
     }
 
     @Test
+    void schedulesThatBeginTogetherBothMakeTheirBackup() {
+        Backups.Backup other = us.backups().begin().toCompletableFuture().join();
+        CompletableFuture<CommandRun> waiting = CompletableFuture.supplyAsync(() -> run(us, "--yes"));
+        await().during(Duration.ofSeconds(1)).until(() -> !waiting.isDone());
+
+        us.backups().finish(other.id(), other.clusterId(), other.at(), Optional.empty());
+
+        assertThat(waiting.join().out()).startsWith("backup of ");
+    }
+
+    @Test
     void busyNodeLeavesTheBackupToTheNext() {
         Node sibling = cluster.start(cluster.config("us", "us-2"));
         await().until(() -> sibling.view().notReady().isEmpty());
         us.backups().begin().toCompletableFuture().join();
 
-        assertThat(run(us, "--yes").err()).contains("another backup is in progress");
+        assertThat(run(us, "--yes --timeout 2s").err())
+                .contains("waiting for another backup", "another backup is in progress");
         assertThat(backUp(us, "--admin " + adminUrl(sibling)).toString()).endsWith("-us-2");
     }
 

@@ -53,11 +53,16 @@ public final class ProtectedFiles {
         }
     }
 
-    /** Whether another user owns a file. In a directory like /tmp, anyone can create it before this process does. */
+    /**
+     * Whether a file belongs neither to this process's user nor to the owner of its directory. In a directory like /tmp,
+     * anyone can create it before this process does.
+     */
     public static boolean isForeign(Path file) throws IOException {
         return Files.exists(PROCESS)
                 && Files.exists(file)
-                && !Files.getOwner(file).equals(Files.getOwner(PROCESS));
+                && !Files.getOwner(file).equals(Files.getOwner(PROCESS))
+                && !Files.getOwner(file)
+                        .equals(Files.getOwner(file.toAbsolutePath().getParent()));
     }
 
     /** Searches the path, its directories and the targets of the symbolic links among them. */

@@ -205,6 +205,9 @@ final class NodeInstance implements AutoCloseable {
         http = serve(localServers);
         monitored.add(http);
         gossipAddress = replicator.start(http.httpAddress(), health::report);
+        if (store.damage().isEmpty()) {
+            store.home().saveReactions(store.current());
+        }
         engine.lifecycle().complete(Phase.STARTING);
         replicator.catchUp();
         if (store.damage().isEmpty()) {

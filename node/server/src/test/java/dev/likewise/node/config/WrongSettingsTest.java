@@ -188,6 +188,8 @@ class WrongSettingsTest {
                 "serves",
                 "name",
                 "serves",
+                "cors-origins",
+                "serves",
                 "reactions",
                 "unready",
                 "jwt-allow-anonymous",

@@ -73,7 +73,7 @@ public final class DataHome {
             RocksNodeStore store = unusable.isPresent() ? openStandIn(unusable.get()) : openOrStandIn();
             try {
                 requireOwn(store.identity().replica(), "");
-                adoptReactions(store);
+                requireReactions(store.reactions());
                 // Only now is the directory known to be ours. Kubernetes widens its permissions for fsGroup.
                 Stream.of(config.data(), config.data().resolve("db"), files.quarantineRoot())
                         .filter(Files::isDirectory)
@@ -344,11 +344,10 @@ public final class DataHome {
         }
     }
 
-    private void adoptReactions(RocksNodeStore store) {
-        String saved = store.reactions();
-        requireReactions(saved);
+    /** Binds the store to the setting {@code reactions}. Call it before the first write, once no port can fail. Blocks. */
+    public void saveReactions(RocksNodeStore store) {
         String configured = Reaction.format(config.api().comments().reactions());
-        if (!configured.equals(saved) && !store.damage().toCompletableFuture().isDone()) {
+        if (!configured.equals(store.reactions())) {
             store.saveReactions(configured);
         }
     }

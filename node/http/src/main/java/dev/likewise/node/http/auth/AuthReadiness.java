@@ -69,9 +69,11 @@ public final class AuthReadiness {
         inherited = Optional.empty();
     }
 
-    /** Replaces the history of the other gateways. */
+    /** Replaces the history of the other gateways, except for their origins, because they may serve other sites. */
     public void inherit(List<Value> history) {
-        inherited = Optional.of(history);
+        inherited = Optional.of(history.stream()
+                .filter(value -> !value.setting().equals(TokenHistory.ORIGINS))
+                .toList());
     }
 
     /** Returns why the process must not receive clients yet, with the remedy; empty if it may. Never blocks. */

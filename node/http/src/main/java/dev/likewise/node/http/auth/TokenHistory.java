@@ -7,6 +7,7 @@ import dev.likewise.node.config.AuthSettings;
 import dev.likewise.node.config.AuthSettings.ClaimSettings;
 import dev.likewise.node.config.AuthSettings.JwtSettings;
 import dev.likewise.node.config.CorsOrigin;
+import dev.likewise.node.http.server.Cors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,8 @@ public final class TokenHistory {
     /** The oldest values are dropped beyond this number. Normally only key rotations add new ones. */
     private static final int VALUES_MAX = 256;
 
+    static final String ORIGINS = "cors-origins";
+
     private static final String KEY = "key ";
 
     private final Set<Value> values = new CopyOnWriteArraySet<>();
@@ -44,7 +47,7 @@ public final class TokenHistory {
         }
 
         static Value ofOrigin(String origin) {
-            return new Value("cors-origins", origin);
+            return new Value(ORIGINS, origin);
         }
     }
 
@@ -102,7 +105,7 @@ public final class TokenHistory {
         settings.jwt().map(JwtSettings::claims).ifPresent(claims -> current.addAll(valuesOf(claims)));
         List<String> origins =
                 api.ports().corsOrigins().stream().map(CorsOrigin::text).toList();
-        if (!origins.contains("*")) {
+        if (!origins.contains("*") && !origins.contains(Cors.THIS_MACHINE)) {
             origins.forEach(origin -> current.add(Value.ofOrigin(origin)));
         }
         return current.stream()
@@ -114,7 +117,7 @@ public final class TokenHistory {
                 .map(setting -> setting + " is " + describe(setting, current)
                         + ", but the requests that were accepted so far need " + describe(setting, history)
                         + ": correct it. If the change is deliberate, start the process and send one request to its"
-                        + " public port whose token or Origin needs the new value");
+                        + " public port with a token, or an Origin header, that has the new value");
     }
 
     private static List<Value> valuesOf(ClaimSettings claims) {

@@ -84,6 +84,21 @@ class ReactionOrderTest {
     }
 
     @Test
+    void startThatFailsAppendsNothing() {
+        start("us", FIRST);
+        String taken = "127.0.0.1:" + start("eu", FIRST).httpAddress().getPort();
+        site.cluster.stop("us");
+
+        assertThatThrownBy(() -> site.start(
+                        "us",
+                        "us-1",
+                        config -> config.with("reactions", FIRST + ",oops").with("http", taken)))
+                .hasMessageContaining("in use");
+
+        start("us", FIRST);
+    }
+
+    @Test
     void restoredBackupRemembersTheList() {
         TestCluster.backUp(start("us", FIRST), dir.resolve("backup"));
         site.cluster.stop("us");

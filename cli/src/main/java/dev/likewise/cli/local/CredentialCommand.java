@@ -70,7 +70,12 @@ public final class CredentialCommand extends BaseCommand {
             if (Files.exists(file) && Files.exists(STANDARD_OUTPUT) && Files.isSameFile(file, STANDARD_OUTPUT)) {
                 throw Failure.usage("the output is redirected to --file: redirect it to a file for the token instead");
             }
+            boolean isNew = Files.notExists(file);
             String token = AdminCredentials.add(file, name, granted, Instant.now());
+            if (isNew) {
+                output.note("created " + file.toAbsolutePath() + ". If your nodes already have such a file, add to that"
+                        + " one instead, because replacing it revokes their tokens");
+            }
             output.result(new Result(name, role, token), token);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {

@@ -55,6 +55,7 @@ class CommentExportsTest {
                 wordpress 36: skipped, because its type is order_note
                 """.lines().toList());
         assertThat(converted).doesNotContain("mail.example", "203.0.113", "Regretted", "Card declined");
+        assertThat(dir.resolve("profiles.json")).content().contains("\"name\"").doesNotContain("@");
         try (Forum forum = new Forum(Forum.config("new", "eu", dir.resolve("eu")))) {
             Pattern.compile("(?m)^likewise import comments.ndjson (.*)")
                     .matcher(guide)

@@ -98,7 +98,7 @@ class ConfigurationReferenceTest {
     private static String atNode(SettingItem item) {
         return switch (item.setting().agree()) {
             case HANDSHAKE -> "Rejected";
-            case ORDER -> "Reported if one list extends the other, otherwise rejected";
+            case ORDER -> "Reported after an append or a rename, otherwise rejected";
             default -> "Reported";
         };
     }
@@ -108,7 +108,7 @@ class ConfigurationReferenceTest {
             return "Not a gateway setting";
         }
         if (item.setting().agree() == Agreement.ORDER) {
-            return "Reported if the node's list extends it, otherwise rejected";
+            return "Reported after an append on the node or a rename, otherwise rejected";
         }
         return item.setting().lax().length > 0 || item.type() == RelationDeclaration.class
                 ? "Rejected if it is less strict, otherwise reported"

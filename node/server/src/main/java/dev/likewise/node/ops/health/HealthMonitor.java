@@ -6,7 +6,9 @@ import dev.likewise.common.ShellWords;
 import dev.likewise.crdt.ClusterMember;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.SharedSettings;
 import dev.likewise.node.ops.health.ClusterChecks.MemberState;
@@ -229,8 +231,15 @@ public final class HealthMonitor implements Monitored, AutoCloseable {
         return current().json();
     }
 
-    /** Returns the health of the whole cluster. The reports of other nodes can be a few seconds old. */
+    /**
+     * Returns the health of the whole cluster. The reports of other nodes can be a few seconds old.
+     *
+     * @throws ServiceException 503 before {@link #start}, when peers that have not been dialed would appear to be lost
+     */
     public Health health() {
+        if (latest.report().machine().admin().isEmpty()) {
+            throw new ServiceException(ErrorCode.NOT_READABLE, "the node is starting");
+        }
         return clusterChecks().evaluate();
     }
 

@@ -72,9 +72,8 @@ class ProcessEnvironmentTest {
                     "# Fő\n-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
                             + Files.readString(server.caFile()));
             Map<String, String> system = Map.of(variable, dir.resolve(path).toString());
-            String check =
-                    "gateway --check --region us --cell-url a=http://127.0.0.1:1 --jwt-audience a --jwt-issuer "
-                            + server.url();
+            String check = "gateway --check --region us --cell-url a=http://127.0.0.1:1 --jwt-audience a --jwt-issuer "
+                    + server.url();
 
             assertThat(output(start(check, Map.of()))).contains("certificate").doesNotContain("status 204");
             assertThat(output(start(check, system))).contains("status 204");

@@ -174,7 +174,8 @@ class KeycloakTest {
                 .asString()
                 .contains("users:act");
 
-        assertThat(call("GET", node.url() + "/v1/me/blocked?user=bob", token, "").statusCode())
+        assertThat(call("GET", node.url() + "/v1/me/blocked?user=bob", token, "")
+                        .statusCode())
                 .isEqualTo(403);
         assertThat(like("own", token).statusCode()).isEqualTo(201);
     }

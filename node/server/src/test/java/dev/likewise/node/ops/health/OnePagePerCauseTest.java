@@ -112,7 +112,7 @@ class OnePagePerCauseTest {
 
     /** Returns the seconds for which a condition has held without a break. */
     private IntFunction<Number> age(IntPredicate condition) {
-        return step -> 60
+        return step -> 60L
                 * minutesPerStep
                 * IntStream.iterate(step, i -> i >= 0 && condition.test(i), i -> i - 1)
                         .count();
@@ -120,7 +120,7 @@ class OnePagePerCauseTest {
 
     /** Returns a counter that grows by 100 a minute while a condition holds. */
     private IntFunction<Number> counter(IntPredicate condition) {
-        return step -> 100
+        return step -> 100L
                 * minutesPerStep
                 * IntStream.rangeClosed(0, step).filter(condition).count();
     }

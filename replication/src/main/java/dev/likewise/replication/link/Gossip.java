@@ -567,6 +567,7 @@ public final class Gossip {
     private void removeLink(Now now, Link link, String reason, boolean rejected) {
         dialer.ended(link.id, reason, rejected, now.ticks());
         if (links.remove(link)) {
+            dialer.lost(link.peer(), reason, rejected);
             region.down(now, link.peer());
             toAllShards(new Input.PeerDown(link.peer()));
             driver.reportEvent(LinkEvent.of(LinkEvent.Kind.DOWN, link.peer(), reason));

@@ -155,6 +155,16 @@ final class PeerDialer {
         });
     }
 
+    /** Records why a peer's link went down. If the peer had dialed it, the last attempt of this side says nothing. */
+    void lost(ReplicaId peer, String reason, boolean rejected) {
+        for (Target target : targets.values()) {
+            if (peer.equals(target.peer)) {
+                target.reason = reason;
+                target.rejected = rejected;
+            }
+        }
+    }
+
     private Optional<Target> of(long link) {
         return targets.values().stream()
                 .filter(target -> target.dialing == link)

@@ -54,6 +54,25 @@ class GossipTest {
     }
 
     @Test
+    void lostLinkIsNotBlamedOnAnEarlierDuplicateConnection() {
+        TestNode b = TestNode.of("b", "there:1");
+        b.gossip.tick(TestNode.at(0));
+        long accepted = b.gossip.nextLinkId();
+        for (long each : List.of(accepted, b.driver.dials.firstKey())) {
+            b.gossip.connected(TestNode.at(0), each, "there:1", each != accepted);
+            b.gossip.received(TestNode.at(1), each, hello(a.id, report(1)));
+        }
+        assertThat(b.driver.closed).containsExactly(b.driver.dials.firstKey());
+
+        b.gossip.closed(TestNode.at(2), accepted, "connection reset");
+
+        assertThat(b.gossip.status()).singleElement().satisfies(status -> {
+            assertThat(status.reason()).isEqualTo("connection reset");
+            assertThat(status.rejected()).isFalse();
+        });
+    }
+
+    @Test
     void nodeIsNotIdleWhileItDialsOrShakesHands() {
         assertThat(TestNode.of("b", "there:1").gossip.idleMillis(TestNode.at(0)))
                 .isZero();

@@ -13,6 +13,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.SharedSettings;
 import dev.likewise.node.ops.health.ClusterChecks.MemberState;
 import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.telemetry.Formats;
 import dev.likewise.node.telemetry.Health;
@@ -234,10 +235,10 @@ public final class HealthMonitor implements Monitored, AutoCloseable {
     /**
      * Returns the health of the whole cluster. The reports of other nodes can be a few seconds old.
      *
-     * @throws ServiceException 503 before {@link #start}, when peers that have not been dialed would appear to be lost
+     * @throws ServiceException 503 while the node is starting, when peers that it has not dialed would appear to be lost
      */
     public Health health() {
-        if (latest.report().machine().admin().isEmpty()) {
+        if (engine.lifecycle().isPending(Phase.STARTING)) {
             throw new ServiceException(ErrorCode.NOT_READABLE, "the node is starting");
         }
         return clusterChecks().evaluate();

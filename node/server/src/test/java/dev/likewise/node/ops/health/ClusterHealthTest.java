@@ -21,12 +21,17 @@ import dev.likewise.node.telemetry.Health.HealthIssue;
 import dev.likewise.node.telemetry.Health.Level;
 import dev.likewise.node.telemetry.Health.Step;
 import dev.likewise.node.testing.TestCredentials;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +47,30 @@ class ClusterHealthTest {
 
     @TempDir
     Path dir;
+
+    @Test
+    void startingNodeReportsNoHealthUntilItHasTriedItsPeers() throws Exception {
+        InetSocketAddress admin = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+        try (TestCluster cluster = new TestCluster(dir);
+                ServerSocket silentPeer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            NodeConfig config = TestCluster.foundIfFirst(cluster.config("us"))
+                    .with("admin", "127.0.0.1:" + admin.getPort())
+                    .with("peer", "127.0.0.1:" + silentPeer.getLocalPort());
+            CompletableFuture<Node> started = CompletableFuture.supplyAsync(() -> cluster.start(config));
+            try {
+                await().ignoreExceptions()
+                        .untilAsserted(() -> assertThat(
+                                        Scrape.get(admin, "/v1/admin/health").body())
+                                .contains("503", "the node is starting"));
+
+                await().until(() -> Scrape.get(admin, "/readyz").statusCode() == 200);
+
+                assertThat(Scrape.get(admin, "/v1/admin/health").statusCode()).isEqualTo(200);
+            } finally {
+                started.join();
+            }
+        }
+    }
 
     @Test
     void nodeReportsTheIssuesOfItsPeers() throws Exception {

@@ -139,7 +139,8 @@ class DevCellsTest {
             CommandRun rejected = run(command + " --admin " + gateway);
 
             assertThat(rejected.exitCode()).as(rejected.toString()).isEqualTo(ExitCode.REJECTED);
-            assertThat(rejected.err()).contains("is a gateway", "likewise status");
+            assertThat(rejected.err())
+                    .containsPattern("is a gateway: ask the admin port of a node, such as http://\\S+");
         }
         assertThat(eventually("status --admin " + gateway + " --admin " + admin("a-us-1"))
                         .out())

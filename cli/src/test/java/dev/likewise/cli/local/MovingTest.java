@@ -94,7 +94,7 @@ class MovingTest {
         String text = EXPORT_HEADER + """
                 "a,""b\"\""," zoë ",DATE,,,
                 p,ann,DATE,,,
-                p,dan,DATE,,,31
+                p,dan,DATE,,,15
                 p,,DATE,500000000,,
                 p,bob,DATE,,author,
                 p,ann,DATE,,relation:shares,

@@ -92,6 +92,18 @@ class TokenCommandTest {
     }
 
     @Test
+    void credentialSaysWhenItStartsANewFile() {
+        String file = directory.resolve("credentials").toString();
+
+        assertThat(CommandRun.of("credential", "ann", "--role", "admin", "--file", file)
+                        .err())
+                .contains("created " + file, "revokes their tokens");
+        assertThat(CommandRun.of("credential", "shop", "--role", "privacy", "--file", file)
+                        .err())
+                .isEmpty();
+    }
+
+    @Test
     void nodeAcceptsTheToken() throws IOException {
         String credentials = directory.resolve("credentials").toString();
         Path admin = Files.writeString(

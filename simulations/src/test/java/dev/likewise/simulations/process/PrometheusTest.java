@@ -13,6 +13,7 @@ import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -96,7 +97,7 @@ class PrometheusTest {
 
     private void startAlertmanager() throws IOException {
         Path program = Prerequisites.program("prometheus-alertmanager", "prometheus-alertmanager");
-        webhook = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/", exchange -> {
             new ObjectMapper().readTree(exchange.getRequestBody()).get("alerts").forEach(pages::add);
             exchange.sendResponseHeaders(200, -1);

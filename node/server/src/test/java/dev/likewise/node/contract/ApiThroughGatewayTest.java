@@ -125,7 +125,9 @@ class ApiThroughGatewayTest {
         try (var files = Files.walk(Path.of("src/test/java"))) {
             for (Path file :
                     files.filter(path -> path.toString().endsWith("Test.java")).toList()) {
-                if (Files.readString(file).contains("RunningNode")) {
+                if (Pattern.compile("\\bRunningNode\\b")
+                        .matcher(Files.readString(file))
+                        .find()) {
                     assertThat(file.getFileName().toString().replace(".java", ""))
                             .isIn(known);
                 }

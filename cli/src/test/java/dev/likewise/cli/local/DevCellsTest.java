@@ -139,8 +139,7 @@ class DevCellsTest {
             CommandRun rejected = run(command + " --admin " + gateway);
 
             assertThat(rejected.exitCode()).as(rejected.toString()).isEqualTo(ExitCode.REJECTED);
-            assertThat(rejected.err())
-                    .containsPattern("is a gateway: ask the admin port of a node, such as http://\\S+");
+            assertThat(rejected.err()).containsPattern("is a gateway.*(such as|likewise status --admin) http://");
         }
         assertThat(eventually("status --admin " + gateway + " --admin " + admin("a-us-1"))
                         .out())

@@ -140,7 +140,7 @@ public final class StatusCommand extends ClientCommand {
         }
 
         boolean hasTwoDisks() {
-            return status().durability() == Durability.REGION;
+            return status().durability() != Durability.NODE;
         }
 
         Map<String, Object> json() {
@@ -423,7 +423,7 @@ public final class StatusCommand extends ClientCommand {
             // Only a node that accepts writes knows their durability.
             return line;
         }
-        return line + "; taps are on " + (seen.hasTwoDisks() ? "two disks" : "one disk")
+        return line + "; taps are on " + TapCommand.disks(status.durability())
                 + (status.acks() == Durability.NODE ? ", because acks is set to node" : "");
     }
 

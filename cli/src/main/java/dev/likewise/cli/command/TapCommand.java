@@ -99,11 +99,19 @@ public abstract class TapCommand extends ClientCommand {
                 ? "a newer tap takes precedence, " + post + (tap.liked() ? " is liked by " : " is not liked by ") + user
                         + ": " + count(tap)
                 : post + " " + describe(tap, user);
-        String disks = tap.durability() == Durability.REGION ? "two disks" : "one disk";
         output.result(
                 NodeNames.withOrigin(response),
-                Text.printable(sentence + " (" + response.label() + ", on " + disks + ")"));
+                Text.printable(sentence + " (" + response.label() + ", on " + disks(tap.durability()) + ")"));
         return ExitCode.OK;
+    }
+
+    /** Describes where a tap is stored, as the continuation of "on ". */
+    static String disks(Durability durability) {
+        return switch (durability) {
+            case NODE -> "one disk";
+            case REGION, TWO_NODES -> "two disks";
+            case TWO_REGIONS -> "disks in two regions";
+        };
     }
 
     private static String count(TapResult tap) {

@@ -236,7 +236,7 @@ class TracesTest {
                   likewise-gateway: forward to cell
                     likewise: serve gateway
                       likewise: commit
-                      likewise: wait for siblings
+                      likewise: wait for acks
                 """));
         List<Span> spans = spansOf(root).stream().map(Received::span).toList();
         Span commit = spans.get(3);
@@ -271,7 +271,7 @@ class TracesTest {
                   likewise: forward to sibling
                     likewise: serve sibling
                       likewise: commit
-                      likewise: wait for siblings
+                      likewise: wait for acks
                 """));
         await().until(() -> tree(read).endsWith("  likewise: forward to sibling\n    likewise: serve sibling\n"));
         for (SpanContext root : List.of(like, read)) {

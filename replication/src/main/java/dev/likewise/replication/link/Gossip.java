@@ -354,7 +354,7 @@ public final class Gossip {
     private boolean mayDonateTo(Encounter met) {
         return met.peer().isRetired()
                 && own().canDonateTo(met.peer())
-                && (region.isServing() || membershipStatus().obstacle() == MembershipStatus.Obstacle.OTHER_CLUSTER)
+                && (region.isOperational() || membershipStatus().obstacle() == MembershipStatus.Obstacle.OTHER_CLUSTER)
                 && driver.isIntactSince(met.since());
     }
 

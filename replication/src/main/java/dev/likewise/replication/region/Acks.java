@@ -2,54 +2,86 @@ package dev.likewise.replication.region;
 
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.replica.StepOutcome.WriteReply;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
- * Delays the responses of one shard until the siblings have the writes on disk.
+ * Delays the responses of one shard until other nodes have the writes on disk.
  *
- * <p>A sibling is <i>in sync</i> if it has all local deltas that are older than the timeout. A response waits for all
+ * <p>A peer is <i>in sync</i> if it has all local deltas that are older than the timeout. A response waits for all
  * in-sync siblings, because any of them may become the user's next home node, but not for the others. A hung sibling
  * therefore delays responses only once, rather than until its link is closed.
  *
- * <p>Source: the in-sync replicas of Apache Kafka. Here each node keeps its own set and no controller is needed,
- * because no leader is elected from the set.
+ * <p>With a {@linkplain Durability#isStrict strict} level, a response also waits for the second copy, and fails at the
+ * timeout. A write that has changed nothing, such as a replay, vouches for the register that it has found. It therefore
+ * also waits for a copy of the log that carried that register.
+ *
+ * <p>Source: the in-sync replicas of Apache Kafka, and its {@code min.insync.replicas}. Here each node keeps its own set
+ * and no controller is needed, because no leader is elected from the set.
  */
 final class Acks {
-    /** Once one sibling has a write, the response waits for the others only for the timeout divided by this. */
+    /**
+     * Once a write has its second copy, the response waits for further siblings only for the timeout divided by this.
+     * A request for an acknowledgment is repeated at the same interval.
+     */
     private static final int STRAGGLER_DIVISOR = 5;
+
+    /** The connection to the rest of the {@link Region}. */
+    interface Owner {
+        /** Whether a sibling was in sync in all shards when that was last checked. */
+        boolean isAwaited(ReplicaId sibling);
+
+        void respond(List<WriteReply> replies, Durability durability);
+
+        /** Fails writes whose second copy has not been confirmed. */
+        void fail(List<WriteReply> replies);
+
+        /** Asks the peers how much they have of another replica's log, which they report only once per heartbeat. */
+        void requestAcks(ReplicaId origin);
+    }
 
     /** The end of the local log after a step, and the time at which that step became durable. */
     private record End(long chain, long ticks) {}
 
-    private record Held(long seq, long ticks, List<StepOutcome.WriteReply> replies) {}
+    /**
+     * @param seq the end of the local log
+     * @param originSeq the end of the log that carried the registers of the replies
+     */
+    private record Held(long seq, long originSeq, long ticks, List<WriteReply> replies) {}
 
+    private final ReplicaId self;
+    private final Durability required;
     private final long timeoutMillis;
-    private final Predicate<ReplicaId> awaited;
-    private final BiConsumer<List<StepOutcome.WriteReply>, Durability> responses;
+    private final Owner owner;
 
-    /** The log ends within the timeout, and the last one before it, which an in-sync sibling must have. By seq. */
+    /** The log ends within the timeout, and the last one before it, which an in-sync peer must have. By seq. */
     private final NavigableMap<Long, End> ends = new TreeMap<>();
 
-    /** For each connected sibling, the last of these ends that it has acknowledged. */
+    /** For each connected peer, the last of these ends that it has acknowledged. */
     private final NavigableMap<ReplicaId, Long> acked = new TreeMap<>();
 
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    /** For each connected peer that can hold the second copy, how much it has of the other logs. */
+    private final NavigableMap<ReplicaId, VersionVector> applied = new TreeMap<>();
 
-    /** @param awaited whether a sibling was in sync in all shards when that was last checked */
-    Acks(
-            long timeoutMillis,
-            Predicate<ReplicaId> awaited,
-            BiConsumer<List<StepOutcome.WriteReply>, Durability> responses) {
-        this.timeoutMillis = timeoutMillis;
-        this.awaited = awaited;
-        this.responses = responses;
+    /** By the origin of their registers, so that responses that wait for another log do not delay the others. */
+    private final NavigableMap<ReplicaId, ArrayDeque<Held>> held = new TreeMap<>();
+
+    /** For each origin, when {@link Owner#requestAcks} was last called. */
+    private final NavigableMap<ReplicaId, Long> requestedAt = new TreeMap<>();
+
+    Acks(ReplicaId self, Region.Settings settings, Owner owner) {
+        this.self = self;
+        this.required = settings.acks();
+        this.timeoutMillis = settings.acksTimeoutMillis();
+        this.owner = owner;
     }
 
     /** Records that the local log is durable up to this position. */
@@ -59,62 +91,152 @@ final class Acks {
         }
     }
 
-    /** Holds the responses of a durable step that ended the local log at this sequence number. */
-    void hold(List<StepOutcome.WriteReply> replies, long seq, long ticks) {
-        held.addLast(new Held(seq, ticks, replies));
+    /** Holds the responses of a durable step, which has left the shard with this view. */
+    void hold(List<WriteReply> replies, ShardView view, long ticks) {
+        if (required.isStrict()) {
+            holdByOrigin(replies, view, ticks);
+        } else {
+            enqueue(self, replies, view, ticks);
+        }
         release(ticks);
+    }
+
+    private void holdByOrigin(List<WriteReply> replies, ShardView view, long ticks) {
+        NavigableMap<ReplicaId, List<WriteReply>> byOrigin = new TreeMap<>();
+        for (WriteReply reply : replies) {
+            WriteResult result = reply.result();
+            if (result.kind().isRejection() || reply.write().recovered().isPresent()) {
+                // Neither is an acknowledgment, and a recovery must be able to finish on the last node of a cluster.
+                owner.respond(List.of(reply), Durability.NODE);
+            } else {
+                ReplicaId origin = result.register().isNever()
+                        ? self
+                        : result.register().stamp().replica();
+                byOrigin.computeIfAbsent(origin, first -> new ArrayList<>()).add(reply);
+            }
+        }
+        byOrigin.forEach((origin, group) -> {
+            enqueue(origin, group, view, ticks);
+            requestedAt.remove(origin);
+        });
+    }
+
+    private void enqueue(ReplicaId origin, List<WriteReply> replies, ShardView view, long ticks) {
+        // During a snapshot merge, registers are ahead of the applied vector.
+        long originSeq = Math.max(
+                view.applied().seq(origin), view.pending() ? view.unapplied().seq(origin) : 0);
+        held.computeIfAbsent(origin, first -> new ArrayDeque<>())
+                .addLast(new Held(view.applied().seq(self), originSeq, ticks, replies));
     }
 
     /**
-     * Records that a sibling has the local log up to a position. The chain must match, because after a rollback of this
-     * node's disk the sibling has different deltas under the same sequence numbers.
+     * Records that a peer has some logs up to these positions. The chain of the local log must match, because after a
+     * rollback of this node's disk the peer has different deltas under the same sequence numbers.
      */
-    void acknowledged(ReplicaId sibling, LogPosition position, long ticks) {
-        End end = ends.get(position.seq());
-        if (end != null && end.chain() == position.chain()) {
-            acked.merge(sibling, position.seq(), Math::max);
-            release(ticks);
+    void acknowledged(ReplicaId peer, VersionVector positions, long ticks) {
+        LogPosition own = positions.of(self);
+        End end = ends.get(own.seq());
+        if (end != null && end.chain() == own.chain()) {
+            acked.merge(peer, own.seq(), Math::max);
         }
-    }
-
-    /** Stops waiting for a sibling whose link is down. */
-    void removeSibling(ReplicaId sibling, long ticks) {
-        acked.remove(sibling);
+        if (required.acceptsCopyAt(peer, self)) {
+            applied.merge(peer, positions, VersionVector::merge);
+        }
         release(ticks);
     }
 
-    /** Clears the log ends, which are not tracked while no sibling is connected. */
+    /** Stops waiting for a peer whose link is down, and no longer counts its copies. */
+    void removePeer(ReplicaId peer, long ticks) {
+        acked.remove(peer);
+        applied.remove(peer);
+        release(ticks);
+    }
+
+    /** Clears the log ends, which are not tracked while there is nothing to wait for. */
     void reset() {
         ends.clear();
     }
 
-    boolean isInSync(ReplicaId sibling) {
-        return acked.containsKey(sibling) && acked.get(sibling) >= ends.firstKey();
+    boolean isInSync(ReplicaId peer) {
+        return acked.containsKey(peer) && acked.get(peer) >= ends.firstKey();
     }
 
     boolean isWaiting() {
-        return !held.isEmpty();
+        return held.values().stream().anyMatch(queue -> !queue.isEmpty());
     }
 
-    /** Releases, in order, the responses that no longer need to wait. */
+    /** Releases the responses that no longer need to wait, in order for each origin. */
     void release(long ticks) {
         while (ends.size() > 1
                 && ticks - ends.higherEntry(ends.firstKey()).getValue().ticks() >= timeoutMillis) {
             ends.pollFirstEntry();
         }
-        while (!held.isEmpty()) {
-            Held first = held.peekFirst();
-            boolean anyAcked = false;
-            boolean anyAwaited = false;
-            for (Map.Entry<ReplicaId, Long> sibling : acked.entrySet()) {
-                long seq = sibling.getValue();
-                anyAcked |= seq >= first.seq();
-                anyAwaited |= seq < first.seq() && seq >= ends.firstKey() && awaited.test(sibling.getKey());
-            }
-            if (anyAwaited && ticks - first.ticks() < (anyAcked ? timeoutMillis / STRAGGLER_DIVISOR : timeoutMillis)) {
+        held.forEach((origin, queue) -> release(origin, queue, ticks));
+    }
+
+    private void release(ReplicaId origin, ArrayDeque<Held> queue, long ticks) {
+        while (!queue.isEmpty()) {
+            Held first = queue.peekFirst();
+            Durability reached = durabilityOf(origin, first);
+            long waited = ticks - first.ticks();
+            if (reached == required) {
+                if (awaitsSibling(first) && waited < timeoutMillis / STRAGGLER_DIVISOR) {
+                    return;
+                }
+            } else if (waited < timeoutMillis && (required.isStrict() || awaitsSibling(first))) {
+                requestAcksIfDue(origin, first, ticks);
                 return;
             }
-            responses.accept(held.removeFirst().replies(), anyAcked ? Durability.REGION : Durability.NODE);
+            queue.removeFirst();
+            if (reached == required || !required.isStrict()) {
+                owner.respond(first.replies(), reached);
+            } else {
+                owner.fail(first.replies());
+            }
+        }
+    }
+
+    /** Returns the required level if the writes have reached it, and otherwise {@link Durability#NODE}. */
+    private Durability durabilityOf(ReplicaId origin, Held writes) {
+        for (Map.Entry<ReplicaId, Long> peer : acked.entrySet()) {
+            if (peer.getValue() >= writes.seq() && (!required.isStrict() || applied.containsKey(peer.getKey()))) {
+                return isCopied(origin, writes) ? required : Durability.NODE;
+            }
+        }
+        return Durability.NODE;
+    }
+
+    /** Whether the log of another origin has its second copy, which may be the origin's own. */
+    private boolean isCopied(ReplicaId origin, Held writes) {
+        return origin.equals(self)
+                || applied.containsKey(origin)
+                || applied.values().stream().anyMatch(vector -> vector.seq(origin) >= writes.originSeq());
+    }
+
+    private boolean awaitsSibling(Held writes) {
+        for (Map.Entry<ReplicaId, Long> peer : acked.entrySet()) {
+            long seq = peer.getValue();
+            if (seq < writes.seq() && seq >= ends.firstKey() && owner.isAwaited(peer.getKey())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void requestAcksIfDue(ReplicaId origin, Held writes, long ticks) {
+        Long last = requestedAt.get(origin);
+        if (!isCopied(origin, writes) && (last == null || ticks - last >= timeoutMillis / STRAGGLER_DIVISOR)) {
+            requestedAt.put(origin, ticks);
+            owner.requestAcks(origin);
+        }
+    }
+
+    /** Fails all responses that still wait, because no further acknowledgment will come. */
+    void abandon() {
+        for (ArrayDeque<Held> queue : held.values()) {
+            while (!queue.isEmpty()) {
+                owner.fail(queue.removeFirst().replies());
+            }
         }
     }
 }

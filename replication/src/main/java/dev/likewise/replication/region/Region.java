@@ -1,7 +1,6 @@
 package dev.likewise.replication.region;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
@@ -14,6 +13,8 @@ import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.wire.Frames;
+import dev.likewise.replication.wire.Message;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -24,11 +25,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Coordinates this node with its siblings, the other nodes of its region. It forwards requests to their users'
- * {@link Homes}, and delays responses until the siblings' {@link Acks} arrive.
+ * {@link Homes}, and delays responses until the siblings' {@link Acks} arrive. With a {@linkplain Durability#isStrict
+ * strict} level, responses also wait for a second copy, and the node stops serving while no peer can provide one.
  *
  * <p>There is no leader election; each node infers from its own links which siblings are alive. If two nodes disagree,
  * a user briefly has two home nodes, which can cause a correction but never a wrong count.
@@ -45,7 +47,7 @@ public final class Region {
 
     /**
      * @param acks the durability that responses wait for
-     * @param acksTimeoutMillis the maximum wait for the siblings' disks
+     * @param acksTimeoutMillis the maximum wait for the disks of other nodes
      * @param forwardTimeoutMillis the maximum wait for one home node
      * @param heartbeatMillis the interval between {@link HeartbeatFrame}s
      */
@@ -56,14 +58,20 @@ public final class Region {
 
     /** The node that hosts the state machine. No method may block. */
     public interface Host {
-        /** Whether this node is accepting writes. */
-        boolean isServing();
+        /** Whether this node is accepting writes, or would be without a {@link CopyShortage}. */
+        boolean isOperational();
 
         /** The durable views of all shards, by number. */
         List<ShardView> views();
 
         /** Responds to writes. */
         void respond(List<StepOutcome.WriteReply> replies, Durability durability);
+
+        /** Fails writes that are durable here, but whose second copy has not been confirmed. */
+        void fail(List<StepOutcome.WriteReply> replies);
+
+        /** Called when {@link Region#shortage} has changed. The node must reject writes while there is one. */
+        void shortageChanged(Optional<CopyShortage> shortage);
 
         /** Handles a request as its user's home node, without forwarding it again. */
         void serve(IncomingForward request);
@@ -113,6 +121,14 @@ public final class Region {
      * @param inSync whether it has all deltas of this node that are older than {@code acks-timeout}
      */
     public record SiblingStatus(String replica, boolean serving, boolean inSync) {}
+
+    /** Why a write would not get the second copy that a strict level requires. */
+    public enum CopyShortage {
+        /** No peer that could hold it is connected. */
+        NO_PEER,
+        /** In some shard, none of those peers is in sync. */
+        PEERS_BEHIND
+    }
 
     /** The outcome of a forwarding attempt. */
     public enum Forwarded {
@@ -170,6 +186,9 @@ public final class Region {
     private final List<Acks> shards;
     private final NavigableMap<ReplicaId, Sibling> siblings = new TreeMap<>();
 
+    /** The links to the peers that can hold the second copy of a strict level. */
+    private final NavigableMap<ReplicaId, Consumer<Frame>> copyHolders = new TreeMap<>();
+
     /** The siblings without a link that accept writes according to their last Hello, and when that expires. */
     private final Map<ReplicaId, Long> servingUntil = new TreeMap<>();
 
@@ -179,6 +198,8 @@ public final class Region {
     private final Optional<IdempotencyExchange.Disk> idempotencyRecords;
 
     private Optional<CatchUp> catchUp = Optional.empty();
+    private Optional<CopyShortage> shortage;
+    private boolean stopped;
     private long lastAttemptId;
     private boolean serving;
     private boolean siblingServes;
@@ -201,15 +222,73 @@ public final class Region {
         this.settings = settings;
         this.self = self;
         this.host = host;
-        this.shards = Stream.generate(
-                        () -> new Acks(settings.acksTimeoutMillis(), peer -> siblings.get(peer).inSync, host::respond))
-                .limit(shards)
+        this.shards = IntStream.range(0, shards)
+                .mapToObj(shard -> new Acks(self, settings, new AcksOwner(shard)))
                 .toList();
+        this.shortage = currentShortage();
+    }
+
+    private final class AcksOwner implements Acks.Owner {
+        private final int shard;
+
+        private AcksOwner(int shard) {
+            this.shard = shard;
+        }
+
+        @Override
+        public boolean isAwaited(ReplicaId peer) {
+            return siblings.containsKey(peer) && siblings.get(peer).inSync;
+        }
+
+        @Override
+        public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
+            host.respond(replies, durability);
+        }
+
+        /** The shortage comes first, so that a retry is rejected until the copy exists, whatever it writes. */
+        @Override
+        public void fail(List<StepOutcome.WriteReply> replies) {
+            refreshShortage();
+            host.fail(replies);
+        }
+
+        @Override
+        public void requestAcks(ReplicaId origin) {
+            Frame request = Frames.of(shard, new Message.Deltas(origin, 1, List.of()));
+            copyHolders.values().forEach(link -> link.accept(request));
+        }
     }
 
     /** Whether this node is accepting writes. */
     public boolean isServing() {
-        return host.isServing();
+        return host.isOperational() && shortage.isEmpty();
+    }
+
+    /** Whether this node can be a donor. It may lack a second copy precisely because the receiver needs a snapshot. */
+    public boolean isOperational() {
+        return host.isOperational();
+    }
+
+    /** Returns why writes cannot get the second copy that they require, or empty if they can or require none. */
+    public Optional<CopyShortage> shortage() {
+        return shortage;
+    }
+
+    private Optional<CopyShortage> currentShortage() {
+        if (!settings.acks().isStrict()
+                || shards.stream()
+                        .allMatch(acks -> copyHolders.keySet().stream().anyMatch(acks::isInSync))) {
+            return Optional.empty();
+        }
+        return Optional.of(copyHolders.isEmpty() ? CopyShortage.NO_PEER : CopyShortage.PEERS_BEHIND);
+    }
+
+    private void refreshShortage() {
+        Optional<CopyShortage> current = currentShortage();
+        if (!current.equals(shortage)) {
+            shortage = current;
+            host.shortageChanged(current);
+        }
     }
 
     // Calls from the node.
@@ -235,13 +314,12 @@ public final class Region {
     }
 
     /**
-     * Handles a durable step of one shard before its messages are sent. {@link Host#respond} follows for its writes.
+     * Handles a durable step of one shard before its messages are sent. {@link Host#respond} or {@link Host#fail} follows for its writes.
      */
     public void durable(Now now, StepOutcome outcome) {
         Acks acks = shards.get(outcome.view().shard());
-        LogPosition end = outcome.view().applied().of(self);
-        if (!siblings.isEmpty()) {
-            acks.durableUpTo(end, now.ticks());
+        if (tracksLog()) {
+            acks.durableUpTo(outcome.view().applied().of(self), now.ticks());
         }
         for (Sibling sibling : siblings.values()) {
             sibling.idempotencyRecords.ifPresent(exchange -> exchange.storeIfApplied(now));
@@ -249,16 +327,23 @@ public final class Region {
         if (outcome.replies().isEmpty()) {
             return;
         }
-        if (settings.acks() == Durability.REGION) {
-            acks.hold(outcome.replies(), end.seq(), now.ticks());
-        } else {
+        if (settings.acks() == Durability.NODE) {
             host.respond(outcome.replies(), Durability.NODE);
+        } else {
+            acks.hold(outcome.replies(), outcome.view(), now.ticks());
         }
+        if (stopped) {
+            acks.abandon();
+        }
+    }
+
+    private boolean tracksLog() {
+        return !siblings.isEmpty() || settings.acks().isStrict();
     }
 
     /** Forwards a request to its user's home node. */
     public void forward(Now now, OutgoingForward outgoing) {
-        if (serving != host.isServing()) {
+        if (serving != isServing()) {
             refreshHomes(now);
         }
         tryNext(now, outgoing, List.of(), HybridTimestamp.ZERO);
@@ -293,7 +378,7 @@ public final class Region {
         home.link.accept(Frame.newBuilder().setForward(forward).build());
     }
 
-    /** Whether a request or response is waiting for a sibling. The driver then calls {@link #tick} more often. */
+    /** Whether a request or response is waiting for a peer. The driver then calls {@link #tick} more often. */
     public boolean isWaiting() {
         return !attempts.isEmpty() || shards.stream().anyMatch(Acks::isWaiting);
     }
@@ -328,7 +413,7 @@ public final class Region {
                 break;
             }
             boolean extended = siblings.containsValue(attempt.home())
-                    && (attempt.home().wroteAfterAttempt >= entry.getKey() || !host.isServing());
+                    && (attempt.home().wroteAfterAttempt >= entry.getKey() || !isServing());
             if (!extended || overdue >= settings.acksTimeoutMillis()) {
                 late.add(attempt);
                 all.remove();
@@ -348,7 +433,8 @@ public final class Region {
 
     /** Recomputes the home nodes, and sends each sibling its {@link HeartbeatFrame} if one is due. */
     private void refreshHomes(Now now) {
-        serving = host.isServing();
+        refreshShortage();
+        serving = isServing();
         boolean lags = false;
         List<ReplicaId> nodes = new ArrayList<>();
         List<SiblingStatus> current = new ArrayList<>();
@@ -359,7 +445,7 @@ public final class Region {
                 current.add(
                         new SiblingStatus(sibling.id.toString(), sibling.lastReceived.getServing(), sibling.inSync));
             }
-            if (sibling.canBeHome(serving)) {
+            if (sibling.canBeHome(serving) && keepsPromise(sibling)) {
                 nodes.add(sibling.id);
                 lags |= sibling.lastReceived.getReceiverLags();
             }
@@ -382,6 +468,12 @@ public final class Region {
         }
     }
 
+    /** A sibling's setting differs during a rolling restart, and its responses would pass for this node's. */
+    private boolean keepsPromise(Sibling sibling) {
+        return !settings.acks().isStrict()
+                || !Durability.of(sibling.lastReceived.getAcks()).isWeakerThan(settings.acks());
+    }
+
     private void sendHeartbeatIfDue(Now now, Sibling sibling) {
         HeartbeatFrame lastSent = sibling.lastSent;
         boolean lags = sibling.ofOwnCell && !sibling.inSync;
@@ -392,6 +484,7 @@ public final class Region {
                     .setNumber(lastSent.getNumber() + 1)
                     .setServing(serving)
                     .setReceiverLags(lags)
+                    .setAcks(settings.acks().toWire())
                     .build();
             sibling.lastSentAt = now.ticks();
             sibling.link.accept(
@@ -399,7 +492,7 @@ public final class Region {
         }
     }
 
-    // Calls from Gossip. Each one ignores peers that are not siblings.
+    // Calls from Gossip. Each one ignores peers that are neither siblings nor hold second copies.
 
     /**
      * Handles a Hello from this node's cell, even one that leads to no link. A node with a damaged store has no links,
@@ -422,18 +515,22 @@ public final class Region {
                     idempotencyRecords.map(disk -> new IdempotencyExchange(self, peer, link, host::views, disk));
             siblings.put(peer, sibling);
             servingUntil.remove(peer);
-            reported(now, peer, views, 0);
         }
+        if (ofOwnCell && settings.acks().acceptsCopyAt(peer, self)) {
+            copyHolders.put(peer, link);
+        }
+        reported(now, peer, views, 0);
     }
 
     /** Handles a report. The offset is the peer's wall clock minus the local one. */
     public void reported(Now now, ReplicaId peer, List<PeerView> views, long clockOffsetMicros) {
         Sibling sibling = siblings.get(peer);
-        if (sibling == null) {
+        if (sibling != null) {
+            sibling.clockOffsetMicros = clockOffsetMicros;
+            sibling.views = views;
+        } else if (!copyHolders.containsKey(peer)) {
             return;
         }
-        sibling.clockOffsetMicros = clockOffsetMicros;
-        sibling.views = views;
         for (ShardView own : host.views()) {
             shards.get(own.shard()).durableUpTo(own.applied().of(self), now.ticks());
             PeerView view = views.get(own.shard());
@@ -455,8 +552,11 @@ public final class Region {
     /** Records that a peer has durably applied these positions of a shard. */
     public void acknowledged(Now now, ReplicaId peer, int shard, VersionVector applied) {
         Sibling sibling = siblings.get(peer);
-        if (sibling != null && sibling.ofOwnCell) {
-            shards.get(shard).acknowledged(peer, applied.of(self), now.ticks());
+        if ((sibling != null && sibling.ofOwnCell) || copyHolders.containsKey(peer)) {
+            shards.get(shard).acknowledged(peer, applied, now.ticks());
+            if (shortage.isPresent()) {
+                refreshShortage();
+            }
         }
     }
 
@@ -465,17 +565,20 @@ public final class Region {
      * push their stamps into the future if they failed over immediately.
      */
     public void down(Now now, ReplicaId peer) {
-        if (siblings.remove(peer) != null) {
-            shards.forEach(acks -> acks.removeSibling(peer, now.ticks()));
-            if (siblings.isEmpty()) {
+        boolean heldCopies = copyHolders.remove(peer) != null;
+        if (siblings.remove(peer) != null || heldCopies) {
+            shards.forEach(acks -> acks.removePeer(peer, now.ticks()));
+            if (!tracksLog()) {
                 shards.forEach(Acks::reset);
             }
             refreshHomes(now);
         }
     }
 
-    /** Fails over all requests in flight, because all links are down and no further tick will come. */
+    /** Ends all waits, because all links are down and no further tick will come. */
     public void stop(Now now) {
+        stopped = true;
+        shards.forEach(Acks::abandon);
         while (!attempts.isEmpty()) {
             failOver(now, attempts.pollFirstEntry().getValue());
         }
@@ -521,7 +624,7 @@ public final class Region {
                         .build());
             }
         };
-        if (fence.isExpired(now) || !host.isServing() || !homes.nodes().contains(self)) {
+        if (fence.isExpired(now) || !isServing() || !homes.nodes().contains(self)) {
             reply.accept(ForwardResponseFrame.newBuilder());
         } else {
             host.serve(new IncomingForward(

@@ -43,7 +43,8 @@ public sealed interface Message {
     }
 
     /**
-     * Consecutive deltas of one origin, which are either the sender's own or relayed.
+     * Consecutive deltas of one origin, which are either the sender's own or relayed. A message without deltas only asks
+     * for an {@link Ack}.
      *
      * @param firstSeq the sequence number of the first delta
      * @param deltas each is 8 bytes of chain followed by the delta; the arrays must not be modified

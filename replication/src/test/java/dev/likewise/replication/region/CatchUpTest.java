@@ -249,7 +249,7 @@ class CatchUpTest {
         }
 
         @Override
-        public boolean isServing() {
+        public boolean isOperational() {
             return false;
         }
 
@@ -260,6 +260,12 @@ class CatchUpTest {
 
         @Override
         public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {}
+
+        @Override
+        public void fail(List<StepOutcome.WriteReply> replies) {}
+
+        @Override
+        public void shortageChanged(Optional<Region.CopyShortage> shortage) {}
 
         @Override
         public void serve(Region.IncomingForward incoming) {}

@@ -4,6 +4,7 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Records the calls that a {@link Region} makes to its host. */
@@ -20,7 +21,7 @@ public final class FakeHost implements Region.Host {
     }
 
     @Override
-    public boolean isServing() {
+    public boolean isOperational() {
         return serving;
     }
 
@@ -32,6 +33,16 @@ public final class FakeHost implements Region.Host {
     @Override
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
         replies.forEach(reply -> responses.add(reply.write().key().element() + " " + durability.label()));
+    }
+
+    @Override
+    public void fail(List<StepOutcome.WriteReply> replies) {
+        replies.forEach(reply -> responses.add(reply.write().key().element() + " unconfirmed"));
+    }
+
+    @Override
+    public void shortageChanged(Optional<Region.CopyShortage> shortage) {
+        responses.add("shortage " + shortage.map(Enum::name).orElse("over"));
     }
 
     @Override

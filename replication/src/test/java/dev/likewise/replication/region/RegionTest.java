@@ -2,10 +2,14 @@ package dev.likewise.replication.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
@@ -18,11 +22,13 @@ import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,9 +39,12 @@ class RegionTest {
     private static final ReplicaId A = ReplicaId.parse("eu/a/1");
     private static final ReplicaId B = ReplicaId.parse("eu/b/1");
     private static final ReplicaId C = ReplicaId.parse("eu/c/1");
+    private static final ReplicaId FAR = ReplicaId.parse("us/far/1");
     private static final long START_MICROS = 1_800_000_000_000_000L;
 
     private long end;
+    private VersionVector others = VersionVector.EMPTY;
+    private Durability acks = Durability.REGION;
     private long heartbeatNumber;
     private final FakeHost host = new FakeHost(() -> List.of(view()));
     private Region region = new Region(Region.Settings.STANDARD, A, 1, host);
@@ -81,7 +90,14 @@ class RegionTest {
     }
 
     private ShardView view() {
-        return new ShardView(0, has(end), VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0);
+        return new ShardView(
+                0,
+                VersionVector.merge(has(end), others),
+                VersionVector.EMPTY,
+                HybridTimestamp.ZERO,
+                HybridTimestamp.ZERO,
+                Map.of(),
+                0);
     }
 
     private List<PeerView> upToDate() {
@@ -99,6 +115,7 @@ class RegionTest {
         HeartbeatFrame.Builder heartbeatFrame = HeartbeatFrame.newBuilder()
                 .setNumber(++heartbeatNumber)
                 .setServing(serving)
+                .setAcks(acks.toWire())
                 .setReceiverLags(receiverLags);
         region.received(
                 at(0), peer, Frame.newBuilder().setHeartbeat(heartbeatFrame).build());
@@ -106,13 +123,20 @@ class RegionTest {
 
     private void tap(long millis, String user) {
         end++;
+        complete(millis, user, WriteResult.Kind.CHANGED, A);
+    }
+
+    /** Passes on a durable step with one write, which has left a register of this origin. */
+    private void complete(long millis, String user, WriteResult.Kind kind, ReplicaId origin) {
+        LwwRegister register = CountingRule.tap(LwwRegister.NEVER, true, new Stamp(time(millis), origin));
+        WriteResult result = new WriteResult(kind, register, LwwRegister.NEVER, PnVector.EMPTY);
         Input.LocalWrite tap = new Input.LocalWrite(RegisterKey.like("p", user), true, HybridTimestamp.ZERO, 0);
         region.durable(
                 at(millis),
                 new StepOutcome(
                         Optional.empty(),
                         List.of(),
-                        List.of(new StepOutcome.WriteReply(tap, null)),
+                        List.of(new StepOutcome.WriteReply(tap, result)),
                         List.of(),
                         Map.of(),
                         false,
@@ -326,13 +350,101 @@ class RegionTest {
 
     @Test
     void aSiblingThatLagsInOneShardIsAwaitedInNone() {
-        Acks other = new Acks(250, sibling -> false, host::respond);
-        other.durableUpTo(has(1).of(A), 0);
-        other.acknowledged(B, has(1).of(A), 0);
-        other.durableUpTo(has(2).of(A), 0);
-        other.hold(List.of(), 2, 0);
-        assertThat(other.isInSync(B)).isTrue();
-        assertThat(other.isWaiting()).isFalse();
+        region = new Region(Region.Settings.STANDARD, A, 2, host);
+        link(B);
+        tap(0, "u");
+        assertThat(host.responses).containsExactly("u node");
+    }
+
+    /** Makes the region strict with a timeout of one second, and links it to peers with the same setting. */
+    private void require(Durability level, ReplicaId... peers) {
+        acks = level;
+        region = new Region(new Region.Settings(level, 1_000, 150, 1_000), A, 1, host);
+        link(peers);
+        host.responses.clear();
+    }
+
+    @Test
+    void twoRegionsWaitsForAnotherRegionAndForTheSiblings() {
+        require(Durability.TWO_REGIONS, B, FAR);
+        tap(0, "u");
+        region.acknowledged(at(1), B, 0, has(1));
+        tap(2, "v");
+        assertThat(host.responses).isEmpty();
+        region.acknowledged(at(80), FAR, 0, has(2));
+        assertThat(host.responses).containsExactly("u two-regions");
+        region.tick(at(202));
+        assertThat(host.responses).containsExactly("u two-regions", "v two-regions");
+    }
+
+    @Test
+    void twoNodesDoesNotWaitForAnotherRegionOnceASiblingHasTheWrite() {
+        require(Durability.TWO_NODES, B, FAR);
+        tap(0, "u");
+        region.acknowledged(at(1), B, 0, has(1));
+        assertThat(host.responses).containsExactly("u two-nodes");
+    }
+
+    @Test
+    void unconfirmedWriteStopsTheNodeBeforeItFailsAndUntilItIsCopied() {
+        require(Durability.TWO_REGIONS, FAR);
+        tap(0, "u");
+        region.tick(at(999));
+        assertThat(host.responses).isEmpty();
+        region.tick(at(1_000));
+        assertThat(host.responses).containsExactly("shortage PEERS_BEHIND", "u unconfirmed");
+        assertThat(region.isServing()).isFalse();
+        region.acknowledged(at(1_500), FAR, 0, has(1));
+        assertThat(region.isServing()).isTrue();
+    }
+
+    @Test
+    void siblingOtherCellAndJoiningNodeHoldNoCopyForTwoRegions() {
+        require(Durability.TWO_REGIONS, B);
+        region.up(at(0), ReplicaId.parse("ap/other-cell/1"), false, frame -> {}, upToDate());
+        assertThat(region.shortage()).contains(Region.CopyShortage.NO_PEER);
+        PeerView joining =
+                new PeerView(VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, true, Set.of(), true);
+        region.up(at(0), FAR, true, frame -> {}, List.of(joining));
+        assertThat(region.shortage()).contains(Region.CopyShortage.PEERS_BEHIND);
+        region.reported(at(1), FAR, upToDate(), 0);
+        assertThat(region.shortage()).isEmpty();
+    }
+
+    @Test
+    void heldWriteSurvivesAReconnectButFailsWhenTheNodeStops() {
+        require(Durability.TWO_REGIONS, FAR);
+        tap(0, "u");
+        region.down(at(1), FAR);
+        link(FAR);
+        tap(2, "v");
+        region.stop(at(3));
+        tap(4, "w");
+        assertThat(host.responses)
+                .containsExactly(
+                        "shortage NO_PEER", "u two-regions", "shortage over", "v unconfirmed", "w unconfirmed");
+    }
+
+    @Test
+    void replayOfASiblingsWriteAsksForItsCopyAndDelaysNoOtherWrite() {
+        require(Durability.TWO_REGIONS, FAR);
+        others = VersionVector.EMPTY.with(B, new LogPosition(5, 1));
+        complete(0, "replay", WriteResult.Kind.SUPERSEDED, B);
+        assertThat(last(FAR).getDeltas().getOrigin()).isEqualTo(B.toString());
+        tap(1, "u");
+        region.acknowledged(at(80), FAR, 0, has(1).with(B, new LogPosition(4, 1)));
+        assertThat(host.responses).containsExactly("u two-regions");
+        region.acknowledged(at(90), FAR, 0, others);
+        assertThat(host.responses).containsExactly("u two-regions", "replay two-regions");
+    }
+
+    @Test
+    void strictNodeDoesNotForwardToASiblingWithAWeakerSetting() {
+        require(Durability.TWO_NODES, B);
+        assertThat(host.homes.nodes()).containsExactly(A, B);
+        acks = Durability.REGION;
+        says(B, true, false);
+        assertThat(host.homes.nodes()).containsExactly(A);
     }
 
     @Test

@@ -31,6 +31,7 @@ import dev.likewise.replication.proto.Calls;
 import dev.likewise.replication.proto.CellProto;
 import dev.likewise.replication.proto.DeltaProto;
 import dev.likewise.replication.proto.DigestFrame.Phase;
+import dev.likewise.replication.proto.DurabilityLevel;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.proto.Frame;
@@ -91,8 +92,8 @@ class GoldenWireTest {
             status { protocol: 1 min_protocol: 1 version: "1.0.0" cell: "main" replica: "eu/eu-1/k3" nanos: -9
                      not_ready: "stopping" tap_age_limit_millis: 86400000 as_of_micros: 1800000000000000 behind: "us"
                      lag_millis { key: "us" value: 3 } members: "%3$s" shared_settings { key: "auth" value: "jwt" } }
-            replies { id: 1 response { tap { outcome { liked: true count: 1 } in_region: true } } }
-            replies { id: 2 registers: ["%2$s", ""] result_kind: "CHANGED" in_region: true }
+            replies { id: 1 response { tap { outcome { liked: true count: 1 } durability: DURABILITY_LEVEL_REGION } } }
+            replies { id: 2 registers: ["%2$s", ""] result_kind: "CHANGED" durability: DURABILITY_LEVEL_REGION }
             replies { id: 3 parts { number: 1 replicas: "eu/eu-1/k3" counters: [1, 0, 2, 1] flags: "" } }
             replies { id: 4 registers: "%2$s" elements: "user" }
             replies { id: 5 rows { subject { relation: 1 id: "post" } time: 6 } }
@@ -435,7 +436,7 @@ class GoldenWireTest {
                 ForwardResponseFrame.newBuilder().setId(5);
         response.getTapBuilder()
                 .setOutcome(IdempotencyEntries.entry(outcome))
-                .setInRegion(true)
+                .setDurability(DurabilityLevel.DURABILITY_LEVEL_REGION)
                 .setReplayed(true)
                 .setCurrent(false);
         frames.put(

@@ -43,6 +43,7 @@ final class Attempt extends Input.LocalWrite {
     private Durability durability = Durability.NODE;
     private HybridTimestamp acceptedAt;
     private boolean afterSetback;
+    private boolean unconfirmed;
     private long seq;
 
     /**
@@ -135,6 +136,16 @@ final class Attempt extends Input.LocalWrite {
     void respond(Durability reported) {
         durability = reported;
         end(State.RESPONDED);
+    }
+
+    /** Ends an attempt that is durable on its node, but lacks the second copy that it requires. */
+    void failUnconfirmed() {
+        unconfirmed = true;
+        end(State.UNKNOWN);
+    }
+
+    boolean isUnconfirmed() {
+        return unconfirmed;
     }
 
     State state() {

@@ -70,10 +70,10 @@ final class DamageScenarios extends Scenarios {
         // The sibling offers no snapshot, because its verification will find this damage.
         damage(1, Kind.LATENT);
         damage(0, Kind.FOUND);
-        await("the damage is found", () -> !first.isServing());
-        await("the sibling stops too, or the node yields", () -> !second.isServing() || first.yieldsToSibling());
+        await("the damage is found", () -> !first.region.isServing());
+        await("the sibling stops too, or the node yields", () -> !second.region.isServing() || first.yieldsToSibling());
         cluster.require("a node that rejects writes yields to a sibling that accepts them", first.yieldsToSibling());
-        await("the sibling finds its damage", () -> !second.isServing());
+        await("the sibling finds its damage", () -> !second.region.isServing());
         cluster.run(LIMIT_MILLIS);
         cluster.require(
                 "no node yields unless a sibling accepts writes",

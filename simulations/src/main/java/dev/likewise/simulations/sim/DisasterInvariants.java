@@ -48,7 +48,7 @@ final class DisasterInvariants implements World.Checker {
     /** Keys whose newest tap existed only on lost disks. */
     private final Set<RegisterKey> lostKeys = new HashSet<>();
 
-    /** For each attempt, how many disks were destroyed after its step. */
+    /** For each attempt, how many disks or whole regions were destroyed after its step. */
     private final Map<Attempt, Integer> losses = new HashMap<>();
 
     /**
@@ -209,7 +209,7 @@ final class DisasterInvariants implements World.Checker {
         } else {
             purged.merge(write.key(), write.before(), DisasterInvariants::newer);
             purgedBy.computeIfAbsent(node.id, first -> new HashMap<>())
-                    .merge(write.key(), write.before().register(), DisasterInvariants::newer);
+                    .merge(write.key(), write.before().register(), ExpectedShard::newer);
         }
     }
 
@@ -231,10 +231,6 @@ final class DisasterInvariants implements World.Checker {
                     EventTrace.key(write.key()) + " is " + EventTrace.register(register) + " again, after the purge of "
                             + EventTrace.register(tombstone));
         }
-    }
-
-    private static LwwRegister newer(LwwRegister a, LwwRegister b) {
-        return ExpectedShard.beats(b, a) ? b : a;
     }
 
     private static StoredRegister newer(StoredRegister a, StoredRegister b) {
@@ -262,6 +258,13 @@ final class DisasterInvariants implements World.Checker {
                 lostKeys.add(key);
             }
         });
+    }
+
+    /** Runs an action that {@linkplain #destroy destroys} the disks of one region, which counts as a single loss. */
+    void destroyTogether(Runnable destruction) {
+        Map<Attempt, Integer> before = new HashMap<>(losses);
+        destruction.run();
+        before.forEach((attempt, earlier) -> losses.put(attempt, earlier + 1));
     }
 
     long lastLossMillis() {
@@ -343,7 +346,7 @@ final class DisasterInvariants implements World.Checker {
                     shard,
                     describe(tap) + " became " + EventTrace.register(result.register()));
         }
-        excused.merge(tap.key(), result.register(), DisasterInvariants::newer);
+        excused.merge(tap.key(), result.register(), ExpectedShard::newer);
     }
 
     /** Such a node never received the removal, which must still take effect once the two sides have been merged. */
@@ -366,7 +369,7 @@ final class DisasterInvariants implements World.Checker {
                     world.shardOf(tap.key()),
                     describe(tap));
         }
-        excused.merge(tap.key(), register, DisasterInvariants::newer);
+        excused.merge(tap.key(), register, ExpectedShard::newer);
         withheld.add(Map.entry(tap.key(), tap.stamp().time()));
     }
 
@@ -443,8 +446,8 @@ final class DisasterInvariants implements World.Checker {
         world.discussions.checkBans(members);
         requireLastTaps(
                 members.get(0),
-                "no tap with the durability region is lost with one disk",
-                attempt -> attempt.durability() == Durability.REGION && losses.get(attempt) <= 1);
+                "no tap with a second copy is lost with one disk, or with one region if it is in two",
+                attempt -> attempt.durability() != Durability.NODE && losses.get(attempt) <= 1);
         requireLastTaps(
                 members.get(0),
                 "the last acknowledged tap of each key takes effect",

@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver.Successor;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
@@ -301,19 +302,25 @@ final class Disasters {
         }
     }
 
-    /** Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. */
+    /** Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. If responses promise two regions, it destroys the node's region. */
     void mayLose(SimNode node, String event) {
         if (!plan.equals(Plan.NOTHING) && random.chance(LOST_AFTER_RESPONSE_PERCENT)) {
             world.time.after(0, () -> {
+                boolean byRegion = world.plan.regions().acks() == Durability.TWO_REGIONS;
+                List<SimNode> doomed = members().stream()
+                        .filter(member -> member == node || (byRegion && member.id.isSiblingOf(node.id)))
+                        .toList();
                 if (!stopped
                         && awaitingQuarantine.isEmpty()
                         && isStable()
                         && !node.isAbsent()
-                        && members().size() > 1) {
+                        && members().size() > doomed.size()) {
                     world.counters.increment(Counter.LOST_AFTER_RESPONSE);
                     world.trace.log(
-                            InvariantViolation.ANY, () -> "DISASTER: lose " + node.id + " right after " + event);
-                    lose(node);
+                            InvariantViolation.ANY,
+                            () -> "DISASTER: lose " + (byRegion ? "the region of " : "") + node.id + " right after "
+                                    + event);
+                    invariants.destroyTogether(() -> doomed.forEach(this::lose));
                 }
             });
         }

@@ -59,6 +59,10 @@ final class ExpectedShard {
         return byRank > 0 || (byRank == 0 && one.stamp().isAfter(other.stamp()));
     }
 
+    static LwwRegister newer(LwwRegister a, LwwRegister b) {
+        return beats(b, a) ? b : a;
+    }
+
     /** The shard's state before the commit under test. */
     ShardState state() {
         return state;

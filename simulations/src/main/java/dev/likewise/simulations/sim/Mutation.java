@@ -262,9 +262,14 @@ interface Mutation {
         return true;
     }
 
-    /** Passes a durable step to the region, which holds its responses until the siblings acknowledge it. */
+    /** Passes a durable step to the region, which holds its responses until other nodes acknowledge it. */
     default void hold(SimRegion simRegion, Now now, StepOutcome durable) {
         simRegion.region.durable(now, durable);
+    }
+
+    /** Returns the writes to fail, of those whose second copy has not been confirmed. */
+    default List<StepOutcome.WriteReply> unconfirmed(SimRegion simRegion, List<StepOutcome.WriteReply> correct) {
+        return correct;
     }
 
     /** Returns the frame that a node sends, given what its links know at that time. */

@@ -41,6 +41,7 @@ record Plan(
         long faultPhaseMillis,
         Regions regions) {
     private static final int DAY_MILLIS = 86_400_000;
+    private static final int STRICT_PERCENT = 20;
 
     /** Draws the plan of a seed. Every part is randomized, so that different seeds test different configurations. */
     static Plan draw(SeededRandom random) {
@@ -61,7 +62,8 @@ record Plan(
                 Faults.draw(random),
                 faultPhase,
                 Regions.draw(random, bootstrapNodes + joiners));
-        return random.coin() ? plan : plan.with(plan.work().with(WriteMix.draw(random)), faultPhase);
+        Plan mixed = random.coin() ? plan : plan.with(plan.work().with(WriteMix.draw(random)), faultPhase);
+        return random.chance(STRICT_PERCENT) ? mixed.with(plan.regions().drawStrict(random)) : mixed;
     }
 
     /** Returns a small cluster for a scenario, with no faults except those that the scenario injects. */
@@ -191,7 +193,7 @@ record Plan(
      * @param count the maximum number of regions
      * @param delayMaxMicros the maximum base delay of a frame within a region
      * @param acks the durability that responses wait for
-     * @param acksTimeoutMillis the timeout for the siblings' acknowledgments
+     * @param acksTimeoutMillis the timeout for the acknowledgments of other nodes
      * @param forwardTimeoutMillis the timeout for one home node
      * @param waitMicros a tap that is queued for longer is backdated by its wait. Production uses 100 ms; 1 ms makes
      *     this frequent
@@ -231,6 +233,18 @@ record Plan(
                             random.pick(1_000, 100_000),
                             random.pick(0, 50, 100))
                     : ONE_NODE_EACH;
+        }
+
+        /** Draws a strict value of {@code acks} that these regions can provide. */
+        Regions drawStrict(SeededRandom random) {
+            return with(
+                    count > 1 && random.chance(60) ? Durability.TWO_REGIONS : Durability.TWO_NODES,
+                    random.pick(250, 1_000, 2_500));
+        }
+
+        Regions with(Durability otherAcks, int timeoutMillis) {
+            return new Regions(
+                    count, delayMaxMicros, otherAcks, timeoutMillis, forwardTimeoutMillis, waitMicros, keyedPercent);
         }
 
         boolean together(int node, int other) {

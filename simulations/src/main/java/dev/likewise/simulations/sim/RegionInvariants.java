@@ -228,7 +228,7 @@ final class RegionInvariants {
                     millis,
                     () -> require(
                             attempt.state() != Attempt.State.PENDING,
-                            "a response waits for the siblings for a bounded time",
+                            "a response waits for other nodes for a bounded time",
                             attempt.request));
         }
     }
@@ -247,7 +247,7 @@ final class RegionInvariants {
 
     // ---- without faults ----
 
-    /** Returns whether each node's home nodes are exactly the nodes of its region that it can reach. */
+    /** Returns whether each node's home nodes are exactly the nodes of its region that it can reach and that can write. */
     boolean homesAgree() {
         List<SimNode> running =
                 world.nodes.stream().filter(node -> node.process() != null).toList();
@@ -260,9 +260,20 @@ final class RegionInvariants {
                 .filter(other -> other == node
                         || (other.id.isSiblingOf(node.id)
                                 && !world.network.partitions.isPartitioned(node.index, other.index)))
+                .filter(other -> reachesSecondCopy(other, running))
                 .map(other -> other.id)
                 .sorted()
                 .toList();
+    }
+
+    /** Returns true if writes require no second copy. */
+    private boolean reachesSecondCopy(SimNode node, List<SimNode> running) {
+        Durability acks = world.plan.regions().acks();
+        return !acks.isStrict()
+                || running.stream()
+                        .filter(other ->
+                                other != node && !world.network.partitions.isPartitioned(node.index, other.index))
+                        .anyMatch(other -> acks == Durability.TWO_NODES || !other.id.isSiblingOf(node.id));
     }
 
     /**

@@ -1,6 +1,8 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.ForwardFrame;
@@ -11,11 +13,15 @@ import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.StepOutcome;
+import dev.likewise.replication.replica.StepOutcome.WriteReply;
+import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.wire.Message;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/** Mutations of forwarding, acknowledgment and idempotency, which need several nodes in one region. */
+/** Mutations of forwarding, acknowledgment and idempotency, most of which need several nodes in one region. */
 enum RegionMutation implements Mutation {
     RESPONSE_BEFORE_ACK(Detector.seeds()) {
         @Override
@@ -45,6 +51,46 @@ enum RegionMutation implements Mutation {
                     process.simRegion.region.acknowledged(process.node.clock.now(), member, shard, ack.applied());
                 }
             }
+        }
+    },
+    STRICT_ACKS_FALL_BACK(Detector.seeds()) {
+        @Override
+        public List<WriteReply> unconfirmed(SimRegion simRegion, List<WriteReply> correct) {
+            simRegion.respond(correct, Durability.NODE);
+            return List.of();
+        }
+    },
+    SIBLING_COUNTS_AS_SECOND_REGION(Detector.scenario("region-lost-right-after-the-response")) {
+        @Override
+        public Region.Settings regionSettings(Region.Settings correct) {
+            return new Region.Settings(
+                    correct.acks().isStrict() ? Durability.TWO_NODES : correct.acks(),
+                    correct.acksTimeoutMillis(),
+                    correct.forwardTimeoutMillis(),
+                    correct.heartbeatMillis());
+        }
+    },
+    /** A write that has changed nothing is acknowledged at once. */
+    NO_OP_NOT_HELD(Detector.scenario("retry-waits-for-the-copy")) {
+        @Override
+        public void hold(SimRegion simRegion, Now now, StepOutcome durable) {
+            Map<Boolean, List<WriteReply>> isNoOp = durable.replies().stream()
+                    .collect(Collectors.partitioningBy(reply -> reply.result().kind() == WriteResult.Kind.SUPERSEDED));
+            simRegion.respond(isNoOp.get(true), Durability.NODE);
+            simRegion.region.durable(now, DriverMutation.withSends(durable, send -> true, isNoOp.get(false)));
+        }
+    },
+    /** A replay waits only for the local log, even if another node has written the tap. */
+    ORIGIN_OF_REPLAY_IGNORED(Detector.scenario("retry-at-the-sibling-waits-for-the-copy")) {
+        @Override
+        public void hold(SimRegion simRegion, Now now, StepOutcome durable) {
+            List<WriteReply> replies = durable.replies().stream()
+                    .map(reply -> new WriteReply(
+                            reply.write(),
+                            new WriteResult(
+                                    reply.result().kind(), LwwRegister.NEVER, LwwRegister.NEVER, PnVector.EMPTY)))
+                    .toList();
+            simRegion.region.durable(now, DriverMutation.withSends(durable, send -> true, replies));
         }
     },
     NO_ACKS_TIMEOUT(Detector.seeds()) {

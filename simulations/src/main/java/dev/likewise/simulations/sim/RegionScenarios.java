@@ -4,16 +4,13 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.region.Durability;
-import dev.likewise.replication.region.Homes;
 import dev.likewise.replication.replica.Replica.StartMode;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.wire.Message;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The scenarios about regions of several nodes. Their users send idempotency keys, but no sessions. */
 final class RegionScenarios extends Scenarios {
@@ -261,29 +258,5 @@ final class RegionScenarios extends Scenarios {
         cluster.await(
                 "a stuck bridgehead is replaced before its link ends", 2 * graceMillis, () -> cluster.count(2) == 2);
         convergeTo(2);
-    }
-
-    /** Returns a user whose preference list of home nodes begins with these nodes. */
-    private String userOf(int... nodes) {
-        Homes homes = cluster.world.node(nodes[0]).process().simRegion.homes();
-        List<ReplicaId> order = IntStream.of(nodes)
-                .mapToObj(node -> cluster.world.node(node).id)
-                .toList();
-        cluster.require("these nodes are homes", homes.nodes().containsAll(order));
-        return Stream.iterate(0, number -> number + 1)
-                .map(number -> "u" + number)
-                .filter(user -> IntStream.range(0, order.size())
-                        .allMatch(i -> homes.of(user, order.subList(0, i)).equals(Optional.of(order.get(i)))))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private Request send(int node, String user, boolean present) {
-        return cluster.simulation.workload.tap(Cluster.key(user), present, node, 0, false);
-    }
-
-    private Attempt response(Request request) {
-        await("the request gets a response", () -> request.response() != null);
-        return request.response();
     }
 }

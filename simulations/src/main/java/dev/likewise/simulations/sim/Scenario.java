@@ -34,6 +34,7 @@ record Scenario(String name, String description, Supplier<Scenarios> group, Cons
             DiscussionScenarios::new,
             BlockScenarios::new,
             RegionScenarios::new,
+            DurabilityScenarios::new,
             CommentScenarios::new,
             CellPeerScenarios::new,
             CellRecoveryScenarios::new,

@@ -1,8 +1,10 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion;
+import dev.likewise.replication.region.Homes;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
@@ -15,6 +17,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A group of scenarios. As in JUnit, each {@link Script} method runs on a new instance. It first starts its cluster.
@@ -100,6 +104,30 @@ abstract class Scenarios {
         cluster.converge();
         cluster.require("no operator is needed", cluster.counter(Counter.INTERVENTIONS) == 0);
         cluster.requireMemberCounts(count);
+    }
+
+    /** Returns a user whose preference list of home nodes begins with these nodes. */
+    String userOf(int... nodes) {
+        Homes homes = cluster.world.node(nodes[0]).process().simRegion.homes();
+        List<ReplicaId> order = IntStream.of(nodes)
+                .mapToObj(node -> cluster.world.node(node).id)
+                .toList();
+        cluster.require("these nodes are homes", homes.nodes().containsAll(order));
+        return Stream.iterate(0, number -> number + 1)
+                .map(number -> "u" + number)
+                .filter(user -> IntStream.range(0, order.size())
+                        .allMatch(i -> homes.of(user, order.subList(0, i)).equals(Optional.of(order.get(i)))))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    Request send(int node, String user, boolean present) {
+        return cluster.simulation.workload.tap(Cluster.key(user), present, node, 0, false);
+    }
+
+    Attempt response(Request request) {
+        await("the request gets a response", () -> request.response() != null);
+        return request.response();
     }
 
     /** Returns the user whom a node shows as the mention of a reply under {@link Cluster#POST}. */

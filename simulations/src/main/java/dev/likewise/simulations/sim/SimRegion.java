@@ -6,6 +6,7 @@ import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardResponseFrame;
 import dev.likewise.replication.proto.ForwardedTap;
 import dev.likewise.replication.proto.ForwardedTapResponse;
+import dev.likewise.replication.proto.Problem;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Homes;
 import dev.likewise.replication.region.Region;
@@ -48,6 +49,7 @@ final class SimRegion implements Region.Host {
     private Homes homes = new Homes(List.of());
     private List<Region.SiblingStatus> siblings = List.of();
     private boolean siblingServes;
+    private boolean isShortOfCopies;
     private boolean tickScheduled;
 
     SimRegion(World world, SimProcess process) {
@@ -61,6 +63,7 @@ final class SimRegion implements Region.Host {
                 plan.forwardTimeoutMillis(),
                 world.plan.links().heartbeatMillis());
         region = new Region(world.mutation.regionSettings(settings), node.id, world.shards(), this);
+        isShortOfCopies = region.shortage().isPresent();
     }
 
     Homes homes() {
@@ -81,9 +84,18 @@ final class SimRegion implements Region.Host {
         siblingServes = any;
     }
 
+    @Override
+    public void shortageChanged(Optional<Region.CopyShortage> shortage) {
+        isShortOfCopies = shortage.isPresent();
+        world.trace.log(
+                node.index,
+                () -> "shortage of second copies: "
+                        + shortage.map(EventTrace::words).orElse("none"));
+    }
+
     /** Whether the node rejects writes and leaves its load balancer for that reason. */
     boolean yieldsToSibling() {
-        return !isServing() && siblingServes;
+        return !region.isServing() && siblingServes;
     }
 
     private static String describe(List<Region.SiblingStatus> linked) {
@@ -94,7 +106,7 @@ final class SimRegion implements Region.Host {
     }
 
     @Override
-    public boolean isServing() {
+    public boolean isOperational() {
         return process.acceptsWrites() && process.storeHealthy();
     }
 
@@ -157,6 +169,10 @@ final class SimRegion implements Region.Host {
         @Override
         public void responded(ForwardResponseFrame response) {
             returned = true;
+            if (response.hasProblem()) {
+                end(null);
+                return;
+            }
             end(request.attempts.stream()
                     .filter(attempt -> attempt.state() == Attempt.State.RESPONDED && !attempt.isRejected())
                     .filter(attempt -> responseOf(attempt).equals(response.getTap()))
@@ -210,6 +226,8 @@ final class SimRegion implements Region.Host {
     private static void reply(Region.IncomingForward incoming, Attempt attempt) {
         if (attempt.state() == Attempt.State.RESPONDED && !attempt.isRejected()) {
             incoming.reply().accept(ForwardResponseFrame.newBuilder().setTap(responseOf(attempt)));
+        } else if (attempt.isUnconfirmed()) {
+            incoming.reply().accept(ForwardResponseFrame.newBuilder().setProblem(Problem.getDefaultInstance()));
         } else if (attempt.state() != Attempt.State.UNKNOWN) {
             incoming.reply().accept(ForwardResponseFrame.newBuilder());
         }
@@ -218,7 +236,7 @@ final class SimRegion implements Region.Host {
     private static ForwardedTapResponse responseOf(Attempt attempt) {
         return ForwardedTapResponse.newBuilder()
                 .setOutcome(IdempotencyEntries.entry(attempt.outcome()))
-                .setInRegion(attempt.durability() == Durability.REGION)
+                .setDurability(attempt.durability().toWire())
                 .setReplayed(!attempt.writes())
                 .build();
     }
@@ -257,7 +275,7 @@ final class SimRegion implements Region.Host {
 
     private void submit(Attempt attempt) {
         Optional<IdempotencyKey> key = attempt.request.tap.idempotencyKey();
-        if (!process.acceptsWrites() || (key.isPresent() && !process.storeHealthy())) {
+        if (!process.acceptsWrites() || isShortOfCopies || (key.isPresent() && !process.storeHealthy())) {
             attempt.end(Attempt.State.REJECTED);
             return;
         }
@@ -268,9 +286,9 @@ final class SimRegion implements Region.Host {
         process.deliver(attempt);
     }
 
-    /** Accepts a durable step, whose taps are acknowledged when the siblings have them. */
+    /** Accepts a durable step, whose taps are acknowledged when other nodes have them. */
     void durable(StepOutcome outcome) {
-        if (siblings.isEmpty()) {
+        if (siblings.isEmpty() && !world.plan.regions().acks().isStrict()) {
             respond(outcome.replies(), Durability.NODE);
         } else {
             world.mutation.hold(this, node.clock.now(), outcome);
@@ -283,10 +301,20 @@ final class SimRegion implements Region.Host {
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
         for (Attempt attempt : Attempt.allOf(replies)) {
             world.regionInvariants.responded(node, attempt, durability);
+            world.copyInvariants.responded(node, attempt);
             attempt.respond(durability);
-            if (durability == Durability.REGION && world.disasters != null) {
+            if (durability != Durability.NODE && world.disasters != null) {
                 world.disasters.mayLose(node, "a response");
             }
+        }
+    }
+
+    @Override
+    public void fail(List<StepOutcome.WriteReply> replies) {
+        for (Attempt attempt : Attempt.allOf(world.mutation.unconfirmed(this, replies))) {
+            world.trace.log(node.index, world.shardOf(attempt.key()), () -> "has no second copy of " + attempt.request);
+            world.counters.increment(Counter.UNCONFIRMED);
+            attempt.failUnconfirmed();
         }
     }
 

@@ -61,6 +61,7 @@ final class StepScheduler implements Effects {
     void load(MemberTable members, Consumer<ShardView> views) {
         process.node.idempotencyRecords.reload(process.node.store());
         world.regionInvariants.synced(process.node);
+        world.copyInvariants.synced(process.node);
         writers.forEach(writer -> writer.driver.load(process.node.store(), members, views));
     }
 
@@ -110,6 +111,7 @@ final class StepScheduler implements Effects {
                 }
             }
             world.regionInvariants.stepped(process.node, now, outcome, knowsSibling);
+            world.copyInvariants.stepped(outcome);
             return world.mutation.outcome(outcome, process.node.id);
         }
 
@@ -287,6 +289,7 @@ final class StepScheduler implements Effects {
             if (CommittedStep.sync(steps, process.node.store())) {
                 world.checker.synced(process.node);
                 world.regionInvariants.synced(process.node);
+                world.copyInvariants.synced(process.node);
             }
             return true;
         } catch (StoreException e) {

@@ -76,6 +76,7 @@ final class World {
     final Set<ReplicaId> dismissed = new HashSet<>();
 
     final RegionInvariants regionInvariants = new RegionInvariants(this);
+    final CopyInvariants copyInvariants = new CopyInvariants(this);
     final IdentityInvariants identity = new IdentityInvariants(this);
     final Invariants invariants;
 

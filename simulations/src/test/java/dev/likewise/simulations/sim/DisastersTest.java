@@ -34,7 +34,13 @@ class DisastersTest {
         assertThat(counters.of(Counter.EXPORTS_DEFERRED)).isPositive();
         assertThat(counters.of(Counter.LOST_WHILE_REBOOTSTRAPPING)).isPositive();
         for (Counter counter : new Counter[] {
-            Counter.FORWARDED, Counter.DECLINED, Counter.FAILOVERS, Counter.REPLAYS, Counter.LOST_AFTER_RESPONSE
+            Counter.FORWARDED,
+            Counter.DECLINED,
+            Counter.FAILOVERS,
+            Counter.REPLAYS,
+            Counter.LOST_AFTER_RESPONSE,
+            Counter.COPIES_CONFIRMED,
+            Counter.UNCONFIRMED
         }) {
             assertThat(counters.of(counter)).as(counter.name()).isPositive();
         }
@@ -58,7 +64,7 @@ class DisastersTest {
         assertThatExceptionOfType(InvariantViolation.class)
                 .isThrownBy(cluster::converge)
                 .extracting(InvariantViolation::invariant)
-                .isEqualTo("no tap with the durability region is lost with one disk");
+                .isEqualTo("no tap with a second copy is lost with one disk, or with one region if it is in two");
     }
 
     @Test

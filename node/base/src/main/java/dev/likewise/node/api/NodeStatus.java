@@ -21,8 +21,8 @@ import java.util.Optional;
  * @param asOf the counts include all writes that any region acknowledged before this time, if one is known
  * @param behind the regions from which the node has not heard recently
  * @param stalenessMillis the age of the counts, by region
- * @param acks the {@code acks} setting: {@code region} or {@code node}
- * @param durability the durability that a write on this node can currently expect: {@code region} or {@code node}
+ * @param acks the {@code acks} setting
+ * @param durability the durability that a write on this node can currently expect, if it is acknowledged
  * @param siblings the other nodes of the region whose link is up
  * @param unsentDeltas this node's deltas that no peer has acknowledged
  * @param pendingShards shards that are waiting for a snapshot or finishing work after a restart

@@ -12,6 +12,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.telemetry.Health;
 import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.Stability;
@@ -183,13 +184,13 @@ public interface NodeView extends ServerView {
     /**
      * The state of the other nodes in this region.
      *
-     * @param acks the {@code acks} setting: {@code region} or {@code node}
+     * @param acks the {@code acks} setting
      * @param siblings the siblings whose link is up
      */
-    record RegionStatus(String acks, List<Region.SiblingStatus> siblings) {
-        /** Returns the durability that a write on this node can currently expect: {@code region} or {@code node}. */
-        public String durability() {
-            return siblings.stream().anyMatch(Region.SiblingStatus::inSync) ? acks : "node";
+    record RegionStatus(Durability acks, List<Region.SiblingStatus> siblings) {
+        /** Returns the durability that a write on this node can currently expect, if it is acknowledged. */
+        public Durability durability() {
+            return acks.isStrict() || siblings.stream().anyMatch(Region.SiblingStatus::inSync) ? acks : Durability.NODE;
         }
     }
 

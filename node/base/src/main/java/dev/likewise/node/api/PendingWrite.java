@@ -82,7 +82,7 @@ public final class PendingWrite extends Input.LocalWrite {
         return new PendingWrite(lost);
     }
 
-    /** Makes this write change no register. It completes once all earlier writes of its writer are durable. */
+    /** Makes this write change no register. It completes once the register that it finds is as durable as a new one would be. */
     public PendingWrite asBarrier() {
         barrier = true;
         return this;
@@ -101,9 +101,9 @@ public final class PendingWrite extends Input.LocalWrite {
     /**
      * Sets the completion handlers. The engine batches all completions for one executor into a single task.
      *
-     * @param durable receives the result once it is durable, either on this node alone or also on a sibling
+     * @param durable receives the result once it is as durable as the setting {@code acks} asks
      * @param failure receives the error for the client if the write was rejected, or if its outcome is unknown, for
-     *     example because the store has failed
+     *     example because the store has failed or a required copy was not confirmed
      */
     public PendingWrite onCompletion(
             Executor on, BiConsumer<WriteResult, Durability> durable, Consumer<ServiceException> failure) {
@@ -139,7 +139,7 @@ public final class PendingWrite extends Input.LocalWrite {
         }
     }
 
-    /** Called when the write no longer waits for siblings. */
+    /** Called when the write no longer waits for other nodes. */
     public void markReleased() {
         if (spans != null) {
             spans.released();
@@ -210,7 +210,7 @@ public final class PendingWrite extends Input.LocalWrite {
             fail(rejection.get());
         } else {
             if (spans != null) {
-                spans.completed(durability == Durability.REGION);
+                spans.completed(durability);
             }
             onDurable.accept(result, durability);
         }

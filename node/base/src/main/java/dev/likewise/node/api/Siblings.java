@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import java.util.function.Consumer;
 
@@ -7,6 +8,9 @@ import java.util.function.Consumer;
 public interface Siblings {
     /** Returns whether a link to any sibling is up. */
     boolean areLinked();
+
+    /** Returns the durability that responses wait for. */
+    Durability acks();
 
     /** Returns whether this node is the user's home node, and therefore handles the user's requests itself. */
     boolean isHomeOf(String user);

@@ -47,4 +47,13 @@ public final class WriteErrors {
     public static ServiceException outcomeUnknown(String reason) {
         return new ServiceException(ErrorCode.OUTCOME_UNKNOWN, reason);
     }
+
+    /** The error for a write that is durable on this node, but may lack the second copy that {@code acks} requires. */
+    public static final class UnconfirmedException extends ServiceException {
+        private static final long serialVersionUID = 1L;
+
+        public UnconfirmedException(String reason) {
+            super(ErrorCode.OUTCOME_UNKNOWN, reason);
+        }
+    }
 }

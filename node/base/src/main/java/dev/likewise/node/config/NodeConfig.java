@@ -7,18 +7,18 @@ import dev.likewise.node.config.SettingSources.RawValue;
 import dev.likewise.node.config.Settings.NodeSettings;
 import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.replication.link.GossipSettings;
-import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.wire.Build;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 
 /** The parsed and validated configuration of a node; see {@code docs/reference/configuration.md}. Immutable. */
 public final class NodeConfig {
+    /** Long enough to bypass a hung bridgehead after {@code relay-grace}, and shorter than an attempt of the Java client. */
+    private static final long STRICT_ACKS_TIMEOUT_MILLIS = 2_500;
 
     /** All settings of a node, by name. */
     static final Map<String, SettingItem> ITEMS = SettingItem.byName(Settings.class);
@@ -179,8 +179,12 @@ public final class NodeConfig {
     public Region.Settings siblings() {
         ReplicationSettings links = settings.replication();
         return new Region.Settings(
-                Durability.valueOf(links.acks().toUpperCase(Locale.ROOT)),
-                links.acksTimeoutMillis(),
+                links.acks(),
+                links.acksTimeoutMillis()
+                        .orElse(
+                                links.acks().isStrict()
+                                        ? STRICT_ACKS_TIMEOUT_MILLIS
+                                        : Region.Settings.STANDARD.acksTimeoutMillis()),
                 links.forwardTimeoutMillis(),
                 links.heartbeatMillis());
     }

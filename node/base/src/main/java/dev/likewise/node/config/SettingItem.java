@@ -223,7 +223,7 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
             return units().format(number.longValue());
         }
         if (value instanceof Enum<?> constant) {
-            return constant.name().toLowerCase(Locale.ROOT);
+            return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
         return value instanceof InetSocketAddress address ? HostPort.text(address) : value.toString();
     }

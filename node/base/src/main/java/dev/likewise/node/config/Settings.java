@@ -7,6 +7,7 @@ import static dev.likewise.node.config.Agreement.VALUE;
 import dev.likewise.common.HostPort;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
@@ -260,21 +261,22 @@ public record Settings(
     public record ReplicationSettings(
             @Setting(
                     name = "acks",
-                    agree = LOCAL,
+                    agree = VALUE,
                     value = "region",
-                    pattern = "region|node",
-                    help = "When a write is acknowledged: region, once it is also durable on the other nodes of"
-                            + " the region; node, once it is durable on this node.")
-            String acks,
+                    help = "When a write is acknowledged: node, once it is durable on this node; region, once it is"
+                            + " also durable on the available nodes of the region; two-nodes, only once it is durable"
+                            + " on a second node; two-regions, only once it is durable in a second region. With the"
+                            + " last two, a node rejects writes while it has no such peer.")
+            Durability acks,
 
             @Setting(
                     name = "acks-timeout",
                     agree = LOCAL,
-                    value = "250ms",
                     range = "10ms to 1min",
-                    help = "How long a response waits for the other nodes of the region. After that it is sent"
-                            + " with durability node.")
-            long acksTimeoutMillis,
+                    help = "How long a response waits for other nodes. With acks region, the default is 250ms, after"
+                            + " which the response is sent with durability node. With two-nodes and two-regions, the"
+                            + " default is 2500ms, after which the write fails with an unknown outcome.")
+            Optional<Long> acksTimeoutMillis,
 
             @Setting(
                     name = "forward-timeout",

@@ -26,6 +26,14 @@ public final class EnumCounters<R extends Enum<R>> {
         }
     }
 
+    public void add(R reason, long amount) {
+        counts.get(reason).add(amount);
+    }
+
+    public long total() {
+        return counts.values().stream().mapToLong(LongAdder::sum).sum();
+    }
+
     public long get(R reason) {
         return counts.get(reason).sum();
     }

@@ -46,6 +46,11 @@ public enum Notice {
             "writes-are-on-only-one-node"),
     SIBLING_BEHIND(Danger.SAFE, "{} has a sibling that is out of sync", "", "a-sibling-is-out-of-sync"),
     FORWARDS_FAILING(Danger.SAFE, "{} forwards requests to a slow sibling", "", "forwarded-requests-time-out"),
+    WRITES_UNCONFIRMED(
+            Danger.SAFE,
+            "{} has recently failed writes because their second copy was late",
+            "If this persists, repair the slow link or disk, or raise acks-timeout.",
+            "writes-do-not-get-their-second-copy"),
     LOG_NEAR_LIMIT(
             Danger.SAFE,
             "the delta logs of {} are near their size limit, and a peer still needs them",

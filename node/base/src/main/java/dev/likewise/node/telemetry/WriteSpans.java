@@ -1,11 +1,12 @@
 package dev.likewise.node.telemetry;
 
+import dev.likewise.replication.region.Durability;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.sdk.common.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The spans of one write: its commit, and its wait for siblings. The writer thread and the links only note the time,
+ * The spans of one write: its commit, and its wait for other nodes. The writer thread and the links only note the time,
  * and the spans are created when the write completes. Used by one thread at a time.
  */
 public final class WriteSpans {
@@ -26,17 +27,16 @@ public final class WriteSpans {
         durable = Clock.getDefault().now();
     }
 
-    /** Notes that the siblings have acknowledged the write, or that the node has stopped waiting for them. */
+    /** Notes that other nodes have acknowledged the write, or that the node has stopped waiting for them. */
     public void released() {
         released = Clock.getDefault().now();
     }
 
-    /** @param acknowledged whether a sibling has the write */
-    public void completed(boolean acknowledged) {
+    public void completed(Durability durability) {
         start("commit", submitted).end(durable, TimeUnit.NANOSECONDS);
         if (released != 0) {
-            start("wait for siblings", durable)
-                    .setAttribute("likewise.durability", acknowledged ? "region" : "node")
+            start("wait for acks", durable)
+                    .setAttribute("likewise.durability", durability.label())
                     .end(released, TimeUnit.NANOSECONDS);
         }
     }

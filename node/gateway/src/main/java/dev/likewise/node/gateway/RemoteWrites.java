@@ -302,7 +302,7 @@ public final class RemoteWrites implements Writes {
             inFlight.decrementAndGet();
             pending.executor().execute(() -> {
                 if (failure == null) {
-                    pending.complete(result(reply), reply.getInRegion() ? Durability.REGION : Durability.NODE);
+                    pending.complete(result(reply), Durability.of(reply.getDurability()));
                 } else if (CellResponses.is(failure, ErrorCode.MISDIRECTED)) {
                     pending.fail(WriteErrors.notWritable("the cell map has just changed"));
                 } else {

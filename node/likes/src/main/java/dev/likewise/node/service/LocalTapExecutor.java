@@ -96,7 +96,8 @@ final class LocalTapExecutor implements TapExecutor {
         }
         Optional<IdempotencyRecord> rejection = tap.idempotencyRecord(TapOutcome.NOT_LIKED);
         if (rejection.isEmpty()) {
-            throw TapRoute.notLiked(false);
+            confirm(tap, callback, durability -> callback.reject(TapRoute.notLiked(false)));
+            return;
         }
         writes.submit(PendingWrite.of(tap)
                 .asBarrier()
@@ -144,7 +145,8 @@ final class LocalTapExecutor implements TapExecutor {
         }
         TapOutcome original = record.outcome();
         if (original.kind() == TapOutcome.Effect.NOT_LIKED) {
-            throw TapRoute.notLiked(true);
+            confirm(tap, callback, durability -> callback.reject(TapRoute.notLiked(true)));
+            return;
         }
         LwwRegister register = reader.register(tap.key());
         SessionOverlay currentLike = SessionOverlay.of(register, tap.lastTap());
@@ -155,11 +157,23 @@ final class LocalTapExecutor implements TapExecutor {
         boolean hidden = Visibility.isHidden(reader, tap.key().subject(), tap.user());
         Optional<Boolean> current = changedSince ? Optional.of(currentLike.liked()) : Optional.empty();
         Optional<Reactions.Tally> tally = tally(tap, entries, register, tap.lastTap());
-        Consumer<Durability> respond = durability -> callback.complete(
-                new TapResponse(tap.key(), outcome, durability, hidden, true, current, tally, Optional.empty()));
+        confirm(
+                tap,
+                callback,
+                durability -> callback.complete(new TapResponse(
+                        tap.key(), outcome, durability, hidden, true, current, tally, Optional.empty())));
+    }
+
+    /**
+     * Responds to a tap that writes nothing, once the register on which the response rests is as durable as a write would
+     * be. Unless a copy is required, a node that rejects writes responds nevertheless.
+     */
+    private void confirm(TapRequest tap, TapCallback callback, Consumer<Durability> respond) {
         PendingWrite barrier =
                 PendingWrite.of(tap).asBarrier().replyTo(callback, (result, durability) -> respond.accept(durability));
-        if (!confirmsReplays() || writes.delegate().submit(barrier) != Writes.SubmitResult.ACCEPTED) {
+        if (siblings.acks().isStrict()) {
+            writes.submit(barrier);
+        } else if (!confirmsReplays() || writes.delegate().submit(barrier) != Writes.SubmitResult.ACCEPTED) {
             respond.accept(Durability.NODE);
         }
     }
@@ -181,7 +195,7 @@ final class LocalTapExecutor implements TapExecutor {
 
     @Override
     public boolean confirmsReplays() {
-        return siblings.areLinked();
+        return siblings.areLinked() || siblings.acks().isStrict();
     }
 
     /**

@@ -259,15 +259,19 @@ public final class SiblingForwarding implements Feature {
                 case NOT_WRITABLE, CLOCK_REJECTED, MISDIRECTED -> decline();
                 case NOT_READABLE, OUTCOME_UNKNOWN -> {
                     // A tap may already be on disk. Sending no response makes the next node apply it above the fence.
+                    // Without a second copy, however, the user would only wait for another timeout there.
                     if (!isTap) {
                         decline();
+                    } else if (problem instanceof WriteErrors.UnconfirmedException) {
+                        reply(problem);
                     }
                 }
-                default -> {
-                    ServiceException reported = isTap ? tapError(problem, incoming.fence()) : problem;
-                    incoming.reply().accept(ForwardResponseFrame.newBuilder().setProblem(Problems.encode(reported)));
-                }
+                default -> reply(isTap ? tapError(problem, incoming.fence()) : problem);
             }
+        }
+
+        private void reply(ServiceException problem) {
+            incoming.reply().accept(ForwardResponseFrame.newBuilder().setProblem(Problems.encode(problem)));
         }
     }
 }

@@ -79,7 +79,7 @@ public record TapResponse(
     ForwardResponseFrame.Builder toForward() {
         ForwardedTapResponse.Builder tap = ForwardedTapResponse.newBuilder()
                 .setOutcome(IdempotencyEntries.entry(outcome))
-                .setInRegion(durability == Durability.REGION)
+                .setDurability(durability.toWire())
                 .setHidden(hidden)
                 .setReplayed(replayed);
         current.ifPresent(tap::setCurrent);
@@ -100,7 +100,7 @@ public record TapResponse(
         return new TapResponse(
                 key,
                 IdempotencyEntries.outcome(forwarded.getOutcome()),
-                forwarded.getInRegion() ? Durability.REGION : Durability.NODE,
+                Durability.of(forwarded.getDurability()),
                 forwarded.getHidden(),
                 forwarded.getReplayed(),
                 forwarded.hasCurrent() ? Optional.of(forwarded.getCurrent()) : Optional.empty(),

@@ -13,7 +13,6 @@ import dev.likewise.node.http.server.Query;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.WriteCall;
-import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.wire.CellFrames;
@@ -40,7 +39,7 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
                                         .setResultKind(result.kind().name())
                                         .addRegisters(CellFrames.bytes(result.register()))
                                         .addRegisters(CellFrames.bytes(result.before()))
-                                        .setInRegion(durability == Durability.REGION))));
+                                        .setDurability(durability.toWire()))));
     }
 
     private PendingWrite pending(WriteCall call, TapRequest tap) {

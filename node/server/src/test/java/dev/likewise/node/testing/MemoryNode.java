@@ -24,6 +24,7 @@ import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.Writes.SubmitResult;
 import dev.likewise.node.telemetry.Health;
 import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.replica.Now;
@@ -124,7 +125,7 @@ public final class MemoryNode implements Siblings, NodeView {
     public volatile Freshness freshness =
             new Freshness(Instant.parse("2026-01-31T09:30:00.120Z"), new TreeSet<>(List.of()), Map.of("eu", 40L));
     public volatile RegionStatus region =
-            new RegionStatus("region", List.of(new Region.SiblingStatus("us/us-2/0cc", true, true)));
+            new RegionStatus(Durability.REGION, List.of(new Region.SiblingStatus("us/us-2/0cc", true, true)));
     public volatile MemberTable members = MemberTable.EMPTY
             .with(ClusterId.foundedBy(SELF))
             .with(SELF, new ClusterMember(1, List.of("127.0.0.1:9080"), List.of("http://127.0.0.1:8080"), false))
@@ -385,6 +386,11 @@ public final class MemoryNode implements Siblings, NodeView {
     @Override
     public RegionStatus region() {
         return region;
+    }
+
+    @Override
+    public Durability acks() {
+        return region.acks();
     }
 
     @Override

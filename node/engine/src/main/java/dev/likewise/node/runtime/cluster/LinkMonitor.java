@@ -218,9 +218,7 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
                     .filter(member -> member.region().equals(region) && !member.equals(engine.self()))
                     .map(ReplicaId::toString)
                     .allMatch(links.linked()::contains);
-            if (stale.value() > Threshold.STALENESS_SECONDS.value()
-                    && allLinked
-                    && engine.notReady().isEmpty()) {
+            if (stale.value() > Threshold.STALENESS_SECONDS.value() && allLinked && engine.isOperational()) {
                 check.raise(Alert.VIEW_STALE, "", peers, check.node(), region, Formats.duration(stale.value()));
             }
         }

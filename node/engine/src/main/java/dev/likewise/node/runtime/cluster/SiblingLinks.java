@@ -2,7 +2,9 @@ package dev.likewise.node.runtime.cluster;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Siblings;
+import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.Lifecycle.Fault;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +37,8 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     private final PeerLinks links;
     private final Engine engine;
     private final Region region;
+    private final Region.Settings settings;
+    private final LongAdder unconfirmed = new LongAdder();
     private final EnumCounters<Region.Forwarded> forwards = new EnumCounters<>(Region.Forwarded.class);
     private volatile Homes homes = new Homes(List.of());
     private volatile List<Region.SiblingStatus> siblings = List.of();
@@ -55,6 +60,8 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
         this.links = links;
         this.engine = engine;
         this.region = new Region(settings, engine.self(), shards, this, Optional.of(idempotencyRecords));
+        this.settings = settings;
+        region.shortage().ifPresent(this::rejectWrites);
     }
 
     /** The state machine, for {@code Gossip}. */
@@ -111,20 +118,34 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     public void writeMetrics(MetricWriter out) {
         out.counter("likewise_forwards_total", "Attempts to forward a request to its user's home node, by outcome.")
                 .each("outcome", forwards);
+        out.counter(
+                        "likewise_writes_unconfirmed_total",
+                        "Writes that failed because their second copy was not confirmed within acks-timeout.")
+                .is(unconfirmed.sum());
     }
 
     /**
-     * Holds back the responses of durable steps until the siblings have acknowledged them.
+     * Holds back the responses of durable steps until other nodes have acknowledged them.
      *
-     * @return false if there is no sibling to wait for, in which case the caller must respond
+     * @return false if there is nothing to wait for, in which case the caller must respond
      */
     public boolean hold(List<StepOutcome> durable) {
-        return areLinked()
+        boolean isStrict = acks().isStrict();
+        boolean isHeld = (isStrict || areLinked())
                 && links.onLoop(() -> {
                     Now now = engine.clock().now();
                     durable.forEach(outcome -> region.durable(now, outcome));
                     scheduleTick();
                 });
+        if (isStrict && !isHeld) {
+            durable.forEach(outcome -> fail(outcome.replies()));
+        }
+        return isHeld || isStrict;
+    }
+
+    @Override
+    public Durability acks() {
+        return settings.acks();
     }
 
     @Override
@@ -135,7 +156,7 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     @Override
     public boolean isHomeOf(String user) {
         return !areLinked()
-                || (isServing()
+                || (engine.notReady().isEmpty()
                         && homes.of(user, List.of())
                                 .filter(engine.self()::equals)
                                 .isPresent());
@@ -171,8 +192,8 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     // Calls from the region.
 
     @Override
-    public boolean isServing() {
-        return engine.notReady().isEmpty();
+    public boolean isOperational() {
+        return engine.isOperational();
     }
 
     @Override
@@ -183,6 +204,41 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     @Override
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
         engine.respond(replies, durability);
+    }
+
+    @Override
+    public void fail(List<StepOutcome.WriteReply> replies) {
+        unconfirmed.add(replies.size());
+        engine.fail(replies, new WriteErrors.UnconfirmedException(because("has confirmed the write in time")));
+    }
+
+    @Override
+    public void shortageChanged(Optional<Region.CopyShortage> shortage) {
+        if (shortage.isPresent()) {
+            String reason = rejectWrites(shortage.get());
+            if (engine.isOperational()) {
+                LOG.warn("Rejecting writes: {}", reason);
+            }
+        } else {
+            engine.lifecycle().clear(Fault.NO_SECOND_COPY);
+            LOG.info("A peer holds the second copy that acks {} requires", acks().label());
+        }
+    }
+
+    /** Returns the reason that clients are given. */
+    private String rejectWrites(Region.CopyShortage shortage) {
+        String reason = because(
+                switch (shortage) {
+                    case NO_PEER -> "is connected";
+                    case PEERS_BEHIND -> "has caught up with this node";
+                });
+        engine.lifecycle().raise(Fault.NO_SECOND_COPY, reason);
+        return reason;
+    }
+
+    private String because(String predicate) {
+        String peer = acks() == Durability.TWO_REGIONS ? "node of another region" : "other node";
+        return "acks is " + acks().label() + ", and no " + peer + " " + predicate;
     }
 
     @Override

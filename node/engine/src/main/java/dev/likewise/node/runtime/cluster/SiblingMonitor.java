@@ -35,8 +35,10 @@ public final class SiblingMonitor implements Monitored {
                 .is(view.region().siblings().stream()
                         .filter(SiblingStatus::inSync)
                         .count());
-        out.gauge("likewise_acks_region", "1 if responses wait for the siblings' acknowledgments, else 0.")
-                .is(view.region().acks().equals(Durability.REGION.label()) ? 1 : 0);
+        out.gauge(
+                        "likewise_acks_region",
+                        "1 if acks is region, so that responses wait for siblings but do not require them, else 0.")
+                .is(view.region().acks() == Durability.REGION ? 1 : 0);
     }
 
     @Override
@@ -50,11 +52,19 @@ public final class SiblingMonitor implements Monitored {
                 check.raise(Notice.SIBLING_BEHIND.issue(check.node(), advice, peers));
             }
         }
-        boolean waits = view.region().acks().equals("region") && view.members().siblingsInCell(view.self()) > 0;
+        boolean waits =
+                view.region().acks() == Durability.REGION && view.members().siblingsInCell(view.self()) > 0;
         double singleDiskShare =
                 singleDiskShare(check.metrics(), waits, siblings.stream().anyMatch(SiblingStatus::inSync));
         if (waits && view.notReady().isEmpty() && singleDiskShare > Threshold.SINGLE_DISK_SHARE.value()) {
             check.raise(Alert.DURABILITY_DEGRADED, "", peers, check.node(), Formats.percent(singleDiskShare));
+        }
+        if (view.notReady().isEmpty()
+                && check.metrics().all("likewise_writes_unconfirmed_total").stream()
+                        .anyMatch(writes -> check.metrics().rate(writes) > 0)) {
+            check.raise(Notice.WRITES_UNCONFIRMED.issue(
+                    check.node(),
+                    List.of(check.machine().likewise("check the round trips and the lag:", "cluster peers"))));
         }
         double failed = check.metrics().share("likewise_forwards_total", "outcome", "timeout", "full");
         if (failed > Threshold.FAILED_FORWARD_SHARE.value()) {

@@ -8,6 +8,7 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.PauseWatch;
 import dev.likewise.node.api.PendingWrite;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.node.runtime.engine.Lifecycle.Fault;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
@@ -180,6 +181,11 @@ public final class Engine implements Monitored {
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
         replies.forEach(reply -> ((PendingWrite) reply.write()).markReleased());
         groupCommit.respond(replies, durability);
+    }
+
+    /** Fails writes that were delayed by {@link EngineListener#holdResponses}. Never blocks. */
+    public void fail(List<StepOutcome.WriteReply> replies, ServiceException problem) {
+        groupCommit.fail(replies.stream().map(StepOutcome.WriteReply::write).toList(), problem);
     }
 
     /**
@@ -402,6 +408,14 @@ public final class Engine implements Monitored {
         return status.phase() == Phase.LEAVING
                 ? status.reason()
                 : status.forWrites().or(supervisor::stopReason);
+    }
+
+    /** Returns whether the node is ready, or lacks only a peer for the second copy of its writes. */
+    public boolean isOperational() {
+        Lifecycle.Status status = lifecycle.status();
+        return status.phase() == Phase.SERVING
+                && status.fault().orElse(Fault.NO_SECOND_COPY) == Fault.NO_SECOND_COPY
+                && supervisor.stopReason().isEmpty();
     }
 
     /**

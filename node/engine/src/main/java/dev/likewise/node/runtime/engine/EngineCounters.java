@@ -2,6 +2,7 @@ package dev.likewise.node.runtime.engine;
 
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.telemetry.Alert;
+import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -22,8 +23,7 @@ import java.util.stream.Stream;
 /** Counters of the engine, for metrics and for draining at shutdown. Thread-safe. */
 final class EngineCounters implements Monitored {
     final LongAdder writesAccepted = new LongAdder();
-    final LongAdder writesDurableOnNode = new LongAdder();
-    final LongAdder writesDurableInRegion = new LongAdder();
+    final EnumCounters<Durability> writesDurable = new EnumCounters<>(Durability.class);
     final LongAdder writesFailed = new LongAdder();
     final LongAdder writesShed = new LongAdder();
     final LongAdder commits = new LongAdder();
@@ -78,7 +78,7 @@ final class EngineCounters implements Monitored {
 
     /** Writes that completed with a result. */
     long writesAcknowledged() {
-        return writesDurableOnNode.sum() + writesDurableInRegion.sum();
+        return writesDurable.total();
     }
 
     /** When the shard that has waited longest completed its last anti-entropy pass; empty if none needs one. */
@@ -118,9 +118,11 @@ final class EngineCounters implements Monitored {
                 .is(snapshotsAbortedServing.sum(), "role", "source", "outcome", "abandoned")
                 .is(snapshotsMerged.sum(), "role", "sink", "outcome", "done")
                 .is(snapshotsAbortedFetching.sum(), "role", "sink", "outcome", "abandoned");
-        out.counter("likewise_taps_durable_total", "Taps that this node accepted, by the durability in their response.")
-                .is(writesDurableOnNode.sum(), "durability", Durability.NODE.label())
-                .is(writesDurableInRegion.sum(), "durability", Durability.REGION.label());
+        MetricWriter.Metric durable = out.counter(
+                "likewise_taps_durable_total", "Taps that this node accepted, by the durability in their response.");
+        for (Durability level : Durability.values()) {
+            durable.is(writesDurable.get(level), "durability", level.label());
+        }
         out.counter("likewise_anti_entropy_rows_total", "Registers that anti-entropy has hashed.")
                 .is(hashed.sum());
         out.gauge(

@@ -3,6 +3,8 @@ package dev.likewise.node.runtime.engine;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.runtime.engine.Lifecycle.Phase;
 import dev.likewise.node.runtime.engine.StoreRecovery.Generation;
 import dev.likewise.replication.driver.CommittedStep;
@@ -211,13 +213,16 @@ final class GroupCommit implements Effects {
                 responses,
                 StepOutcome.WriteReply::write,
                 reply -> ((PendingWrite) reply.write()).complete(reply.result(), durability));
-        (durability == Durability.REGION ? counters.writesDurableInRegion : counters.writesDurableOnNode)
-                .add(responses.size());
+        counters.writesDurable.add(durability, responses.size());
     }
 
     /** Fails writes, whose outcome is then unknown to their clients. May be called on any thread. */
     void fail(Collection<Input.LocalWrite> writes, String reason) {
-        dispatch(writes, write -> write, tap -> ((PendingWrite) tap).fail(reason));
+        fail(writes, WriteErrors.outcomeUnknown(reason));
+    }
+
+    void fail(Collection<Input.LocalWrite> writes, ServiceException problem) {
+        dispatch(writes, write -> write, tap -> ((PendingWrite) tap).fail(problem));
         counters.writesFailed.add(writes.size());
     }
 

@@ -52,7 +52,9 @@ public final class Lifecycle {
         CONFLICT,
         CLOCK_WRONG,
         /** Also stops reads. It is reported only once the node has its data, because no remedy works before that. */
-        MISSED_CUTOVER
+        MISSED_CUTOVER,
+        /** No peer can hold the second copy that {@code acks} requires. It is reported only after the startup phases. */
+        NO_SECOND_COPY
     }
 
     /**
@@ -163,6 +165,7 @@ public final class Lifecycle {
                 .or(() -> pending.values().stream().map(Work::reason).findFirst());
         Optional<Fault> fault = faults.keySet().stream()
                 .filter(each -> each != Fault.MISSED_CUTOVER || !phase.isBefore(Phase.CATCHING_UP))
+                .filter(each -> each != Fault.NO_SECOND_COPY || pending.isEmpty())
                 .findFirst();
         Optional<String> reason = fault.map(faults::get).or(() -> unreadable);
         Optional<String> forWrites =

@@ -165,6 +165,9 @@ public record ImportRoute(SharedServices shared, OwnCell cell, NodeView view) im
     private void write(Importer importer) {
         try {
             importer.write(writes());
+            if (view.region().acks().isStrict()) {
+                importer.confirmSkipped(writes());
+            }
         } catch (BackdatedWrites.NotWrittenException e) {
             throw notWritten(e.getMessage());
         } catch (InterruptedException e) {

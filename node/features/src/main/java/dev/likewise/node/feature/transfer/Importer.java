@@ -9,6 +9,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.BackdatedWrites;
+import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Writes;
 import dev.likewise.node.feature.comments.CommentIds;
@@ -264,6 +265,19 @@ public final class Importer {
         for (List<Plan> batch : planBatches()) {
             write(writes, batch);
         }
+    }
+
+    /**
+     * Waits until the registers of the other lines are as durable as a write would be, because an earlier attempt may
+     * have left them without a second copy. Throws like {@link #write}.
+     */
+    void confirmSkipped(Writes writes) throws InterruptedException {
+        BackdatedWrites.submit(
+                writes,
+                plans.stream()
+                        .filter(plan -> !plan.needsWrite)
+                        .map(plan -> PendingWrite.of(plan.write).asBarrier())
+                        .toList());
     }
 
     /** Returns what {@link #write} would write. Each batch must be durable before the next one is submitted. */

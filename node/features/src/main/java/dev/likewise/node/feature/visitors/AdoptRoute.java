@@ -150,8 +150,11 @@ final class AdoptRoute implements Route {
         private final List<Move> moves = new ArrayList<>();
         private final Set<Move> rejected = new HashSet<>();
 
-        /** The register that records the adopter; empty if it already exists. */
+        /** The register that records the adopter; empty if another account has adopted the visitor. */
         private Optional<RegisterKey> claim = Optional.empty();
+
+        /** Whether an earlier request has written the claim, which may have failed before its writes were copied. */
+        private boolean isClaimed;
 
         private Session session;
         private int adopted;
@@ -183,11 +186,10 @@ final class AdoptRoute implements Route {
                     .map(PresentElement::element);
             if (first.isEmpty() || first.get().equals(adopterId)) {
                 planMoves(listedPosts);
+                claim = Optional.of(new RegisterKey(adopters, adopterId));
+                isClaimed = first.isPresent();
             } else {
                 events.count(VisitorEvent.ALREADY_ADOPTED);
-            }
-            if (first.isEmpty()) {
-                claim = Optional.of(new RegisterKey(adopters, adopterId));
             }
             responder.executor().execute(() -> responder.guard(() -> admitFrom(0)));
         }
@@ -293,8 +295,9 @@ final class AdoptRoute implements Route {
             adopted = (int) moves.stream().filter(Move::present).count();
             // Otherwise a client whose moves are all rejected would repeat the request forever.
             more &= !moves.isEmpty();
-            List<PendingWrite> claims = claim.filter(key -> !moves.isEmpty()).stream()
+            List<PendingWrite> claims = claim.filter(key -> isClaimed || !moves.isEmpty()).stream()
                     .map(key -> PendingWrite.of(TapRequest.plain(key, true, TapRequest.Age.now())))
+                    .map(write -> isClaimed ? write.asBarrier() : write)
                     .toList();
             List<PendingWrite> copies = moves.stream()
                     .flatMap(move -> move.copy().stream())

@@ -146,7 +146,7 @@ final class BatchRoute implements Route {
         private int accepted;
         private int changed;
         private Stamp highestVersion = Stamp.NEVER;
-        private Durability weakestDurability = Durability.REGION;
+        private Durability weakestDurability = Durability.TWO_REGIONS;
 
         /** Identifies a tap, in order to detect duplicate lines. */
         private record ClaimedKey(String user, IdempotencyKey key, long fingerprint) {}
@@ -341,7 +341,7 @@ final class BatchRoute implements Route {
 
         private void accept(Line line, TapStatus status, TapOutcome outcome, Durability durability) {
             count(line, status);
-            weakestDurability = durability == Durability.NODE ? durability : weakestDurability;
+            weakestDurability = durability.isWeakerThan(weakestDurability) ? durability : weakestDurability;
             accepted++;
             changed += outcome.kind().isChange() ? 1 : 0;
             highestVersion = outcome.version().isAfter(highestVersion) ? outcome.version() : highestVersion;

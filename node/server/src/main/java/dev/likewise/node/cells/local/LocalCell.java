@@ -352,7 +352,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
     }
 
     void requireWritable() {
-        engine.writes().rejection().ifPresent(reason -> {
+        engine.writes().rejection().filter(reason -> !engine.isOperational()).ifPresent(reason -> {
             throw new NotWrittenException(reason);
         });
     }

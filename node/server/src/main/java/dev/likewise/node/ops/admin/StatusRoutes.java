@@ -126,8 +126,8 @@ public final class StatusRoutes implements Feature {
                 new NodeStatus.Links(links("up"), links("down"), links("rejected")),
                 new NodeStatus.MemberList(
                         view.members().active().size(), view.members().retired().size()),
-                region.acks(),
-                region.durability(),
+                region.acks().label(),
+                region.durability().label(),
                 region.siblings(),
                 sum(ShardView::unsentDeltas),
                 sum(shard -> shard.pending() ? 1 : 0),

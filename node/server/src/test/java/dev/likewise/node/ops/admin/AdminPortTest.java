@@ -12,6 +12,7 @@ import dev.likewise.node.testing.RawClient;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import dev.likewise.node.testing.TestSettings;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -101,10 +102,11 @@ class AdminPortTest {
                 .containsEntry("durability", "region")
                 .containsEntry("siblings", List.of(Map.of("replica", "us/us-2/0cc", "serving", true, "in_sync", true)));
 
-        running.node.region = new RegionStatus("node", running.node.region.siblings());
+        running.node.region = new RegionStatus(Durability.NODE, running.node.region.siblings());
         assertThat(read("/v1/admin/status")).containsEntry("acks", "node").containsEntry("durability", "node");
 
-        running.node.region = new RegionStatus("region", List.of(new SiblingStatus("us/us-2/0cc", true, false)));
+        running.node.region =
+                new RegionStatus(Durability.REGION, List.of(new SiblingStatus("us/us-2/0cc", true, false)));
         assertThat(read("/v1/admin/status")).containsEntry("acks", "region").containsEntry("durability", "node");
     }
 

@@ -23,6 +23,7 @@ import dev.likewise.node.telemetry.MetricSamples;
 import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class ChecksTest {
                 (proxy, method, args) -> switch (method.getName()) {
                     case "self" -> US;
                     case "members" -> table;
-                    case "region" -> new RegionStatus("region", siblings);
+                    case "region" -> new RegionStatus(Durability.REGION, siblings);
                     case "notReady" -> Optional.empty();
                     default -> throw new UnsupportedOperationException(method.getName());
                 });

@@ -83,7 +83,7 @@ export const signed = (n) => (n > 0 ? "+" : "") + number(n);
 export const plural = (n, one, many = one + "s") => number(n) + "\u00a0" + (n === 1 ? one : many);
 
 /** Describes the durability of a tap. */
-export const disks = (durability) => (durability === "region" ? "two disks" : "one disk");
+export const disks = (durability) => ({ node: "one disk", "two-regions": "disks in two regions" })[durability] ?? "two disks";
 
 /** Formats a duration: 38 ms, 1.2 s, 45 s, 2 min 2 s, 30 d 2 h. */
 export function duration(ms) {

@@ -118,8 +118,8 @@ function statusOf(known, at) {
   const { status, tapped } = known;
   const [words, bad] = issueOf(known);
   if (!hasSiblings() || !status) return [words, bad];
-  if (tapped && at - tapped.at < TAPPED_MS) return [`${tapped.user} at ${tapped.home}: ${disks(tapped.durability)}`, tapped.durability !== "region"];
-  return bad ? [words, bad] : ["writes on " + disks(status.durability), status.durability !== "region"];
+  if (tapped && at - tapped.at < TAPPED_MS) return [`${tapped.user} at ${tapped.home}: ${disks(tapped.durability)}`, tapped.durability === "node"];
+  return bad ? [words, bad] : ["writes on " + disks(status.durability), status.durability === "node"];
 }
 
 /** Returns a description of a node's own state, and whether it indicates a problem. */

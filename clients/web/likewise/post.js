@@ -20,7 +20,7 @@ class Post {
   tapTimer = null; // fires when the tap is due to be sent
   sending = false;
   outcomeUnknown = false; // a tap without a response may have reached a node
-  deferredCount = null; // a count that arrived while a tap was in flight
+  deferredCount = null; // a count that arrived while a tap's outcome was open
   error = null; // why the last tap was rolled back, or why the id is invalid
 
   isPartial = false; // the last lookup lacked something, because a cell is unreachable
@@ -75,11 +75,11 @@ class Post {
     return { post: id, liked, count, display, approx: isApproximate(count), hidden, likers, pending, delayed, error, disabled: [...this.disabled] };
   }
 
-  /** Applies a count. While a tap is in flight it is deferred, because it may or may not include the tap. */
+  /** Applies a count. It is deferred until a tap's outcome is known, because it may or may not include the tap. */
   applyCount(update) {
     this.countVersion += 1;
-    this.deferredCount = this.sending ? update : null;
-    if (this.sending) return;
+    this.deferredCount = this.sending || (this.outcomeUnknown && this.serverCount !== null) ? update : null;
+    if (this.deferredCount) return;
     this.hidden = update.hidden === true;
     Object.assign(this.details, update);
     if (!this.hidden) this.serverCount = update.count;

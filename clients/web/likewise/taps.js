@@ -91,7 +91,7 @@ export class TapSender {
     post.sending = true;
     const response = await this.#transport.sendTap(post.id, tap).catch(() => null);
     post.sending = false;
-    if (post.deferredCount) post.applyCount(post.deferredCount);
+    if (post.deferredCount && response?.status < 500) post.applyCount(post.deferredCount);
     const isLatest = tap === post.tap;
     if (response?.awaitsKey) tap.keyUnknownSince ??= this.#options.now();
     const hasKeyWaitExpired = this.#options.now() - tap.keyUnknownSince > SIGNING_KEY_WAIT_MS;

@@ -388,6 +388,22 @@ export const tests = {
     equal(states.p.count, 9, 'count');
   },
 
+  async countPushedAfterUnknownOutcomeIsNotCountedTwice() {
+    const { clock, net, client, opened, states } = await greeted();
+    opened[0].say(count('p', 7));
+    let reply;
+    net.once(isTap, () => new Promise((resolve) => { reply = resolve; }));
+    client.like('p');
+    await clock.advance(300);
+    opened[0].say(count('p', 8));
+    reply(response(503, { type: '/problems/outcome-unknown' }));
+    await clock.advance(0);
+    equal(states.p.count, 8, 'count after the failure');
+    opened[0].say(count('p', 8));
+    equal(states.p.count, 8, 'count before the retry');
+    equal(states.p.delayed, true, 'delayed');
+  },
+
   async countDisappearsWhenPushedAsHidden() {
     const { opened, states } = await greeted();
     opened[0].say(count('p', 8));

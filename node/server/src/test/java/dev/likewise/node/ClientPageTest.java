@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -269,6 +270,31 @@ class ClientPageTest {
         browser.awaitTrue("!client.state('p1').pending");
         awaitCount(asksUs ? eu : us, 1);
         assertThat(browser.script("return client.region")).isEqualTo(url(asksUs ? eu : us));
+    }
+
+    @Test
+    void tapWithoutItsSecondCopyStaysPendingAndCountsOnce() {
+        cluster.stop("us");
+        us = cluster.bootstrap(cluster.config("us")
+                .with("cors-origins", pages.origin())
+                .with("acks", "two-regions")
+                .with("acks-timeout", "1s"));
+        browser.expectError("status of 503");
+        open(us, "url: '" + url(us) + "', regions: false, retryMaxMs: 500");
+        awaitLabel("Like, 0 likes", false);
+        us.faults().orElseThrow().putLinkFault("eu", LinkFault.PARTITION);
+
+        browser.clickLikeButton();
+
+        browser.awaitTrue("client.state('p1').delayed && client.state('p1').count === 1");
+        // The socket and the polls already show the like, which must not pass for an acknowledgment.
+        await().during(Duration.ofSeconds(3))
+                .until(() -> browser.script("return client.state('p1').pending && client.state('p1').count === 1")
+                        .equals(true));
+        us.faults().orElseThrow().healLink("eu");
+        browser.awaitTrue("!client.state('p1').pending && !client.state('p1').error");
+        assertThat(TestCluster.count(eu, "p1")).isEqualTo(1);
+        awaitLabel("Like, 1 like", true);
     }
 
     @Test

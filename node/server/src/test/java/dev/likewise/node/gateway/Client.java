@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -27,6 +28,8 @@ record Client(InetSocketAddress port, String user) {
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private static final Set<String> LINES = Set.of("/v1/views", "/v1/likes:batch", "/v1/admin/import");
 
     static Client of(Gateway gateway) {
         return new Client(gateway.httpAddress(), "");
@@ -62,7 +65,7 @@ record Client(InetSocketAddress port, String user) {
     private HttpRequest request(String method, String path, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.getPort() + path))
                 .timeout(Waits.TIMEOUT)
-                .header("Content-Type", path.equals("/v1/views") ? "application/x-ndjson" : "application/json")
+                .header("Content-Type", LINES.contains(path) ? "application/x-ndjson" : "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (!user.isEmpty()) {
             request.header("X-User-Id", user);

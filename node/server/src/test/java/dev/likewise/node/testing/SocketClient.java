@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.testkit.Waits;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -45,7 +46,13 @@ public final class SocketClient implements AutoCloseable {
 
     /** Connects as a user to a node without authentication, and waits for the hello message. */
     public static SocketClient of(RunningNode node, String user) {
-        SocketClient client = to(node, "?user=" + user, "likewise.v1");
+        return of(node.http.httpAddress(), user);
+    }
+
+    /** Like {@link #of(RunningNode, String)}, for any public port. */
+    public static SocketClient of(InetSocketAddress port, String user) {
+        SocketClient client = new SocketClient(
+                URI.create("ws://127.0.0.1:" + port.getPort() + "/v1/live?user=" + user), "likewise.v1");
         assertThat(client.next("hello").get("user").asText()).isEqualTo(user);
         return client;
     }

@@ -4737,9 +4737,7 @@ components:
           pattern: '^[0-9a-f]{16}@.+$'
           examples: [330c0a3fa9a6b800@us/us-1/hondjchokn160nh0pb2ljku]
         durability:
-          description: "`region` if a second node of the region has the tap on its disk, else `node`."
-          type: string
-          enum: [node, region]
+          $ref: "#/components/schemas/Durability"
         current:
           description: >-
             Whether the user likes the post now. Present only in a replayed response, if the like has changed since.
@@ -4800,9 +4798,7 @@ components:
           pattern: '^[0-9a-f]{16}@.+$'
           examples: [330c0a3fa9a6b800@us/us-1/hondjchokn160nh0pb2ljku]
         durability:
-          description: "`region` if a second node of the region has the tap on its disk, else `node`."
-          type: string
-          enum: [node, region]
+          $ref: "#/components/schemas/Durability"
         current:
           description: >-
             Whether the user likes the comment now. Present only in a replayed response, if the like has changed since.
@@ -4911,6 +4907,13 @@ components:
           maxItems: 32
           items:
             type: string
+    Durability:
+      description: >-
+        Which disks hold the write, or all accepted taps of a batch. `node`: that of one node. `region`: also that of a
+        second node of the region. `two-nodes`: also that of a second node in any region. `two-regions`: also that of a
+        node in another region. The setting `acks` decides which one a response waits for.
+      type: string
+      enum: [node, region, two-nodes, two-regions]
     ReactionCounts:
       description: The number of users for each reaction in use. Absent if the count is hidden.
       type: object
@@ -4976,8 +4979,7 @@ components:
         version:
           type: [string, "null"]
         durability:
-          type: string
-          enum: [node, region]
+          $ref: "#/components/schemas/Durability"
         current:
           type: boolean
     RelationState:
@@ -5687,13 +5689,13 @@ components:
         acks:
           description: The setting of this node.
           type: string
-          enum: [region, node]
+          enum: [node, region, two-nodes, two-regions]
         durability:
           description: >-
-            The durability that a write to this node can expect now. `region` requires `acks region` and a sibling that
-            is in sync.
+            The durability that a write to this node can expect now, if it is acknowledged. `region` requires
+            `acks region` and a sibling that is in sync.
           type: string
-          enum: [region, node]
+          enum: [node, region, two-nodes, two-regions]
         siblings:
           description: The other nodes of this region whose link is up.
           type: array
@@ -6346,9 +6348,7 @@ components:
       required: [accepted, changed, rejected, version, durability]
       properties:
         durability:
-          description: "`region` if a second node of the region has all accepted taps on its disk, else `node`."
-          type: string
-          enum: [node, region]
+          $ref: "#/components/schemas/Durability"
         accepted:
           type: integer
         changed:

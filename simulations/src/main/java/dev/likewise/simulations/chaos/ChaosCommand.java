@@ -11,6 +11,7 @@ import dev.likewise.simulations.chaos.ProcessSite.Tool;
 import dev.likewise.simulations.chaos.Run.Plan;
 import dev.likewise.simulations.chaos.check.Check;
 import dev.likewise.simulations.chaos.check.HistoryEvent;
+import dev.likewise.simulations.chaos.check.HistoryEvent.Acks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryFile;
 import dev.likewise.simulations.chaos.check.IndexedHistory;
@@ -110,6 +111,12 @@ public final class ChaosCommand extends BaseCommand {
 
     @Option(names = "--nodes", paramLabel = "N", description = "Nodes in each region, 1 to 3 (default: 1).")
     private int nodesPerRegion = 1;
+
+    @Option(
+            names = "--acks",
+            paramLabel = "VALUE",
+            description = "The nodes' setting acks: node, region (default), two-nodes or two-regions.")
+    private String acksLabel = Acks.REGION.label();
 
     @Option(
             names = "--cells",
@@ -226,6 +233,11 @@ public final class ChaosCommand extends BaseCommand {
 
     private boolean runCluster(Output output) throws IOException, InterruptedException, ExecutionException {
         List<Workload> selected = chosen("--workload", workloads, Workload.values(), ChaosCommand::label);
+        Acks acks = Arrays.stream(Acks.values())
+                .filter(value -> value.label().equals(acksLabel))
+                .findFirst()
+                .orElseThrow(() -> Failure.usage("--acks: " + acksLabel + " (expected: one of "
+                        + names(List.of(Acks.values()), Acks::label) + ")"));
         List<FaultKind> kinds = kinds(output);
         Optional<Path> otherBuild = otherBuild(kinds, output);
         Optional<Balancer> balancer = kinds.equals(List.of(FaultKind.ROLLOUT)) && nodesPerRegion > 1
@@ -238,14 +250,15 @@ public final class ChaosCommand extends BaseCommand {
                 + "s --rate "
                 + rate
                 + " --regions " + String.join(",", regions) + (cells ? " --cells" : " --nodes " + nodesPerRegion)
+                + (acks == Acks.REGION ? "" : " --acks " + acks.label())
                 + (upgradeTo == null ? "" : " --upgrade-to " + upgradeTo) + " --seed " + first;
         output.note(command);
-        Plan plan = new Plan(command, selected, (int) duration.toSeconds(), rate, first);
+        Plan plan = new Plan(command, selected, (int) duration.toSeconds(), rate, first, acks);
         Path history = outputDirectory.resolve(HISTORY);
         Http http = new Http();
         ReentrantLock linkFaultLock = new ReentrantLock();
         Path nodes = Files.createDirectory(outputDirectory.resolve("nodes"));
-        try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, nodesPerRegion, cells, tools(kinds));
+        try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, nodesPerRegion, cells, acks, tools(kinds));
                 Recorder recorder = new Recorder(history, clock.instant())) {
             ProcessFaults processFaults = new ProcessFaults(cluster, recorder, http, linkFaultLock, otherBuild);
             Consumer<String> progress = message ->

@@ -165,7 +165,7 @@ final class JavaClientUser {
                             result.changed(),
                             count,
                             result.version().orElseThrow(),
-                            result.durability().name().toLowerCase(Locale.ROOT),
+                            result.durability().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                             ""));
         }
         return true;

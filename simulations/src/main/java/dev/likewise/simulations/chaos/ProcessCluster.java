@@ -3,6 +3,7 @@ package dev.likewise.simulations.chaos;
 import dev.likewise.simulations.chaos.Firewall.Hop;
 import dev.likewise.simulations.chaos.ProcessSite.Role;
 import dev.likewise.simulations.chaos.ProcessSite.Tool;
+import dev.likewise.simulations.chaos.check.HistoryEvent.Acks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class ProcessCluster implements Cluster {
 
     private final Path home;
     private final List<String> regions;
+    private final Acks acks;
     private final Set<Tool> tools;
     private final List<ProcessSite> all = new ArrayList<>();
     private final List<ProcessSite> started = new CopyOnWriteArrayList<>();
@@ -39,9 +41,10 @@ final class ProcessCluster implements Cluster {
     private final Thread atExit = new Thread(this::closeAtExit, "likewise-chaos-exit");
     private boolean closed;
 
-    private ProcessCluster(Path home, List<String> regions, Set<Tool> tools) throws IOException {
+    private ProcessCluster(Path home, List<String> regions, Acks acks, Set<Tool> tools) throws IOException {
         this.home = home;
         this.regions = List.copyOf(regions);
+        this.acks = acks;
         this.tools = tools;
         this.firewall = tools.contains(Tool.FIREWALL) ? Optional.of(Firewall.open()) : Optional.empty();
     }
@@ -53,9 +56,9 @@ final class ProcessCluster implements Cluster {
      * @param nodes the number of nodes in each region
      * @param cells whether to start the first cell and a gateway per region instead; a cell has one node per region
      */
-    static ProcessCluster start(Path home, List<String> regions, int nodes, boolean cells, Set<Tool> tools)
+    static ProcessCluster start(Path home, List<String> regions, int nodes, boolean cells, Acks acks, Set<Tool> tools)
             throws IOException {
-        ProcessCluster cluster = new ProcessCluster(home, regions, tools);
+        ProcessCluster cluster = new ProcessCluster(home, regions, acks, tools);
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
         boolean started = false;
         try {
@@ -76,8 +79,7 @@ final class ProcessCluster implements Cluster {
     private void startNodes(int nodes) throws IOException {
         for (String region : regions) {
             for (int node = 1; node <= nodes; node++) {
-                all.add(new ProcessSite(
-                        home, Role.NODE, region, region + "-" + node, nodes == 1, host(region, node), tools));
+                addNode(region, region + "-" + node, nodes == 1, node);
             }
         }
         startAll(all, all);
@@ -87,9 +89,7 @@ final class ProcessCluster implements Cluster {
     private void startCells() throws IOException {
         for (String cell : CELLS) {
             for (String region : regions) {
-                String host = host(region, CELLS.indexOf(cell) + 1);
-                ProcessSite node = new ProcessSite(home, Role.NODE, region, cell + "-" + region, false, host, tools);
-                all.add(node);
+                ProcessSite node = addNode(region, cell + "-" + region, false, CELLS.indexOf(cell) + 1);
                 node.process().with("--cell=" + cell);
                 cells.computeIfAbsent(cell, name -> new ArrayList<>()).add(node);
             }
@@ -107,6 +107,17 @@ final class ProcessCluster implements Cluster {
         startCell(CELLS.get(0), List.of());
         addToGateways(CELLS.get(0));
         startAll(gateways, List.of());
+    }
+
+    private ProcessSite addNode(String region, String name, boolean alone, int number) throws IOException {
+        ProcessSite node = new ProcessSite(home, Role.NODE, region, name, alone, host(region, number), tools);
+        all.add(node);
+        node.process().with("--acks=" + acks.label());
+        if (acks.isStrict()) {
+            // Shorter than the clients' timeout and most faults, so that clients see how a node ends the wait.
+            node.process().with("--acks-timeout=1s");
+        }
+        return node;
     }
 
     private String host(String region, int number) {

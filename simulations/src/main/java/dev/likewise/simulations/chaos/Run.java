@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.chaos.RunContext.StopSignal;
 import dev.likewise.simulations.chaos.check.HistoryEvent;
+import dev.likewise.simulations.chaos.check.HistoryEvent.Acks;
 import dev.likewise.simulations.chaos.check.IndexedHistory.Pair;
 import dev.likewise.simulations.chaos.check.Recorder;
 import java.time.Duration;
@@ -47,8 +48,9 @@ public final class Run {
      *
      * @param command the command line that repeats the run
      * @param perSecond the total rate of taps and comment writes, over all workloads
+     * @param acks the setting that the nodes were started with
      */
-    public record Plan(String command, List<Workload> workloads, long seconds, int perSecond, long seed) {
+    public record Plan(String command, List<Workload> workloads, long seconds, int perSecond, long seed, Acks acks) {
         public Plan {
             workloads = List.copyOf(workloads);
         }
@@ -105,7 +107,8 @@ public final class Run {
                 plan.seed(),
                 plan.seconds(),
                 context.sites().stream().map(Site::name).toList(),
-                faults.stream().map(Fault::name).toList()));
+                faults.stream().map(Fault::name).toList(),
+                plan.acks()));
         if (operator.isPresent()) {
             recorder.add(new HistoryEvent.CellsStarted());
         }

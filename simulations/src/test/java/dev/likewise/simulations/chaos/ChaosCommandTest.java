@@ -163,7 +163,7 @@ class ChaosCommandTest {
     void existingHistoryCanBeChecked() throws IOException {
         Path history = directory.resolve("history.jsonl");
         Files.writeString(history, """
-                {"entry":"RunStarted","command":"likewise chaos <x>","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":["partition"]}
+                {"entry":"RunStarted","command":"likewise chaos <x>","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":["partition"],"acks":"REGION"}
                 {"entry":"Tap","node":"us","user":"u","post":"p","like":true,"session":false,"begin":1,"end":2,"outcome":"OK",\
                 "status":201,"changed":true,"count":1,"version":"v","durability":"node","reaction":""}
                 {"entry":"Converged","node":"us","post":"p","count":0,"likers":[]}
@@ -190,7 +190,7 @@ class ChaosCommandTest {
     @Test
     void checkAcceptsADirectoryAndRejectsATruncatedHistory() throws IOException {
         Files.writeString(directory.resolve("history.jsonl"), """
-                {"entry":"RunStarted","command":"c","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":[]}
+                {"entry":"RunStarted","command":"c","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":[],"acks":"REGION"}
                 {"entry":"Tap","regi""");
 
         assertThat(run("--check", directory.toString())).isEqualTo(2);
@@ -213,6 +213,7 @@ class ChaosCommandTest {
             value = {
                 "--duration 0s | --duration: 0s (expected: 1s to 1d)",
                 "--nodes 4 | --nodes: 4 (expected: 1 to 3)",
+                "--acks all | --acks: all (expected: one of node,region,two-nodes,two-regions)",
                 "--faults isolate-node | --faults: isolate-node needs --nodes 2 or more",
                 "--faults rollout | --faults: rollout needs --upgrade-to",
                 "--faults kill --upgrade-to /nowhere | --upgrade-to has no effect",

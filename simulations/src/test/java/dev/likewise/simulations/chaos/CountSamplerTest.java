@@ -34,7 +34,8 @@ class CountSamplerTest {
                 List.of(site(server, "us", "<html>"), site(server, "eu", "{\"posts\":{\"p\":{\"count\":3}}}"));
         server.start();
         try (Recorder recorder = new Recorder(file, Instant.EPOCH)) {
-            recorder.add(new HistoryEvent.RunStarted("", "", 1, 1, List.of("us", "eu"), List.of()));
+            recorder.add(new HistoryEvent.RunStarted(
+                    "", "", 1, 1, List.of("us", "eu"), List.of(), HistoryEvent.Acks.REGION));
             RunContext context =
                     new RunContext(recorder, sites, new Http(), new StopSignal(), Set.of(), Optional.empty());
 

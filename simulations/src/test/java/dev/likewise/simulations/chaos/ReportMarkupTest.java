@@ -18,7 +18,8 @@ class ReportMarkupTest {
     void stringsOfAHistoryCannotInjectMarkup() throws IOException {
         String hostile = "</script><marquee>$1{{script}}";
         List<HistoryEvent> events = List.of(
-                new HistoryEvent.RunStarted(hostile, hostile, 1, 1, List.of(hostile), List.of(hostile)),
+                new HistoryEvent.RunStarted(
+                        hostile, hostile, 1, 1, List.of(hostile), List.of(hostile), HistoryEvent.Acks.REGION),
                 new HistoryEvent.FaultInjected(hostile, "LINKS", hostile, Clocks.ACCURATE, 0, 1),
                 new HistoryEvent.CountsSampled(0, Map.of(hostile, Map.of(hostile, 1L))),
                 new HistoryEvent.Converged(hostile, hostile, 1, List.of(hostile)));
@@ -30,7 +31,8 @@ class ReportMarkupTest {
 
     @Test
     void incompleteListOfViolationsSaysSo() throws IOException {
-        HistoryEvent run = new HistoryEvent.RunStarted("", "", 1, 1, List.of("us"), List.of());
+        HistoryEvent run =
+                new HistoryEvent.RunStarted("", "", 1, 1, List.of("us"), List.of(), HistoryEvent.Acks.REGION);
         List<String> listed = List.of("first", "second");
 
         assertThat(html(List.of(run), new Verdict("exact", 9, "", listed, 7)))
@@ -41,7 +43,8 @@ class ReportMarkupTest {
 
     @Test
     void verdictDoesNotClaimThatUntestedGuaranteesHeld() throws IOException {
-        List<HistoryEvent> run = List.of(new HistoryEvent.RunStarted("", "", 1, 1, List.of("us"), List.of()));
+        List<HistoryEvent> run =
+                List.of(new HistoryEvent.RunStarted("", "", 1, 1, List.of("us"), List.of(), HistoryEvent.Acks.REGION));
         Verdict held = new Verdict("exact", 9, "", List.of(), 0);
         Verdict untested = new Verdict("ordered", 0, "", List.of(), 0);
 

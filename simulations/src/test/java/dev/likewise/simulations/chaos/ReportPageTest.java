@@ -75,7 +75,8 @@ class ReportPageTest {
         List<String> nodes = List.of("us/us-1", "us/us-2");
 
         open(List.of(
-                new HistoryEvent.RunStarted("likewise chaos", "2026-11-30T22:15:00.5Z", 1, 3, nodes, List.of()),
+                new HistoryEvent.RunStarted(
+                        "likewise chaos", "2026-11-30T22:15:00.5Z", 1, 3, nodes, List.of(), HistoryEvent.Acks.REGION),
                 sample(0, Map.of(nodes.get(0), counts(0), nodes.get(1), counts(0)))));
 
         browser.awaitText("#counts-title", "Like count at each node");
@@ -126,7 +127,13 @@ class ReportPageTest {
         List<String> users = List.of("ana", "bo", "cy");
         List<HistoryEvent> events = new ArrayList<>();
         events.add(new HistoryEvent.RunStarted(
-                "likewise chaos", "2026-11-30T22:15:00.5Z", 1, 3, List.of("us", "eu"), List.of("partition")));
+                "likewise chaos",
+                "2026-11-30T22:15:00.5Z",
+                1,
+                3,
+                List.of("us", "eu"),
+                List.of("partition"),
+                HistoryEvent.Acks.REGION));
         for (int n = 1; n <= users.size(); n++) {
             String user = users.get(n - 1);
             long begin = n * SECOND - SECOND / 2;

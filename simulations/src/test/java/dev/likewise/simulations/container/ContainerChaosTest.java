@@ -41,7 +41,7 @@ class ContainerChaosTest {
         ReentrantLock linkFaultLock = new ReentrantLock();
         try (ContainerCluster cluster = ContainerCluster.start(IMAGE, secrets);
                 Recorder recorder = new Recorder(file, Clock.systemUTC().instant())) {
-            Plan plan = new Plan("", List.of(Workload.values()), SECONDS, PER_SECOND, SEED);
+            Plan plan = new Plan("", List.of(Workload.values()), SECONDS, PER_SECOND, SEED, HistoryEvent.Acks.REGION);
             List<Fault> faults = List.of(
                     new Fault("isolate", Target.LINKS, random -> Fault.isolate(cluster, random)),
                     new Fault("kill", Target.NODES, random -> Fault.kill(cluster, random)),

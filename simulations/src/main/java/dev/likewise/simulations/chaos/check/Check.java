@@ -1,5 +1,6 @@
 package dev.likewise.simulations.chaos.check;
 
+import dev.likewise.simulations.chaos.check.HistoryEvent.Acks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import dev.likewise.simulations.chaos.check.IndexedHistory.Pair;
@@ -27,7 +28,19 @@ public enum Check {
             verdict.require(
                     tapped || !history.all(HistoryEvent.Write.class).isEmpty(),
                     "no client tapped, so the run proves nothing");
-            if (tapped && history.nodes().stream().anyMatch(history::hasSiblings)) {
+            if (tapped && history.acks().isStrict()) {
+                Set<String> reported = history.all(HistoryEvent.Tap.class).stream()
+                        .filter(tap -> tap.outcome() == OperationResult.OK)
+                        .map(HistoryEvent.Tap::durability)
+                        .collect(Collectors.toSet());
+                verdict.require(
+                        reported.equals(Set.of(history.acks().label())),
+                        "taps were acknowledged with the durabilities %s, but acks is %s",
+                        reported,
+                        history.acks().label());
+            } else if (tapped
+                    && history.acks() == Acks.REGION
+                    && history.nodes().stream().anyMatch(history::hasSiblings)) {
                 verdict.require(
                         history.all(HistoryEvent.Tap.class).stream().anyMatch(HistoryEvent.Tap::onTwoDisks),
                         "no tap was acknowledged with the durability \"region\"");

@@ -2,6 +2,7 @@ package dev.likewise.simulations.chaos.check;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -20,8 +21,10 @@ public sealed interface HistoryEvent {
      * @param began the wall-clock start time, for the report
      * @param seconds the duration of the faults and taps
      * @param faults the names of the enabled faults; each injected fault has its own line
+     * @param acks the nodes' setting
      */
-    record RunStarted(String command, String began, long seed, long seconds, List<String> nodes, List<String> faults)
+    record RunStarted(
+            String command, String began, long seed, long seconds, List<String> nodes, List<String> faults, Acks acks)
             implements HistoryEvent {}
 
     /**
@@ -32,7 +35,7 @@ public sealed interface HistoryEvent {
      * @param status the HTTP status; 0 without a response
      * @param count −1 if the response has no count or is a replay
      * @param version empty if the response has none; versions sort lexicographically
-     * @param durability {@code region} or {@code node}, as in the response; empty without a response
+     * @param durability as in the response; empty without a response
      * @param reaction empty if the tap has none
      */
     record Tap(
@@ -289,6 +292,24 @@ public sealed interface HistoryEvent {
                 case 4 -> FAIL;
                 default -> UNKNOWN;
             };
+        }
+    }
+
+    /** The values of the setting {@code acks}. */
+    enum Acks {
+        NODE,
+        REGION,
+        TWO_NODES,
+        TWO_REGIONS;
+
+        /** Returns whether each acknowledged write has a second copy. */
+        public boolean isStrict() {
+            return this == TWO_NODES || this == TWO_REGIONS;
+        }
+
+        /** Returns the value as in the setting and in a response, such as {@code two-nodes}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.chaos.check;
 
+import dev.likewise.simulations.chaos.check.HistoryEvent.Acks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class IndexedHistory {
     private final Map<Pair, List<HistoryEvent.Tap>> taps;
     private final List<HistoryEvent.DiskLost> losses;
     private final boolean cells;
+    private final Acks acks;
     private final List<String> nodes;
     private final Map<String, List<String>> regions;
     private final Map<NodeAndPost, HistoryEvent.Converged> converged;
@@ -37,6 +39,10 @@ public final class IndexedHistory {
                         tap -> new Pair(tap.post(), tap.user()), LinkedHashMap::new, Collectors.toList()));
         this.losses = all(HistoryEvent.DiskLost.class);
         this.cells = !all(HistoryEvent.CellsStarted.class).isEmpty();
+        this.acks = all(HistoryEvent.RunStarted.class).stream()
+                .map(HistoryEvent.RunStarted::acks)
+                .findFirst()
+                .orElse(Acks.REGION);
         this.nodes = all(HistoryEvent.RunStarted.class).stream()
                 .flatMap(run -> run.nodes().stream())
                 .toList();
@@ -58,6 +64,10 @@ public final class IndexedHistory {
     /** Returns whether the clients contacted gateways in front of cells. */
     boolean hasCells() {
         return cells;
+    }
+
+    Acks acks() {
+        return acks;
     }
 
     /** Returns a node and its siblings, any of which may serve a user's request to that node. */
@@ -110,7 +120,8 @@ public final class IndexedHistory {
      * on two disks is never at risk.
      */
     boolean isAtRisk(HistoryEvent.Tap tap) {
-        return !tap.onTwoDisks()
+        return !acks.isStrict()
+                && !tap.onTwoDisks()
                 && losses.stream()
                         .anyMatch(loss -> isExecutedBy(tap, loss.node())
                                 && tap.end() >= loss.safeBefore()
@@ -163,14 +174,16 @@ public final class IndexedHistory {
 
     /**
      * Returns whether a comment write is guaranteed to survive. Its response identifies neither the node that executed
-     * it nor a second disk, so it is at risk if any node of the region lost its disk at that time.
+     * it nor a second disk, so without strict {@code acks} it is at risk if any node of the region lost its disk at
+     * that time.
      */
     boolean isGuaranteed(HistoryEvent.Write write) {
         return write.outcome() == OperationResult.OK
-                && losses.stream()
-                        .noneMatch(loss -> regionOf(write.node()).contains(loss.node())
-                                && write.end() >= loss.safeBefore()
-                                && write.begin() <= loss.at());
+                && (acks.isStrict()
+                        || losses.stream()
+                                .noneMatch(loss -> regionOf(write.node()).contains(loss.node())
+                                        && write.end() >= loss.safeBefore()
+                                        && write.begin() <= loss.at()));
     }
 
     /** As for a tap, but only for a write that received a response. */

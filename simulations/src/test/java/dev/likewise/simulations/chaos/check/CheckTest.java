@@ -30,7 +30,13 @@ class CheckTest {
     private static List<HistoryEvent> valid() {
         return new ArrayList<>(List.of(
                 new HistoryEvent.RunStarted(
-                        "likewise chaos", "", 1, 10, List.of("us", "eu"), List.of("partition", "kill", "pause")),
+                        "likewise chaos",
+                        "",
+                        1,
+                        10,
+                        List.of("us", "eu"),
+                        List.of("partition", "kill", "pause"),
+                        HistoryEvent.Acks.REGION),
                 tap("us", "u1", "p", true, false, 1, OperationResult.OK, 1, V1),
                 tap("eu", "u2", "p", true, false, 2, OperationResult.OK, 1, V2),
                 tap("us", "s", "q", true, true, 3, OperationResult.OK, 1, V3),
@@ -494,13 +500,14 @@ class CheckTest {
 
     @Test
     void emptyHistoryFails() {
-        assertThat(broken(List.of(
-                        new HistoryEvent.RunStarted("likewise chaos", "", 1, 10, List.of("us", "eu"), List.of()))))
+        assertThat(broken(List.of(new HistoryEvent.RunStarted(
+                        "likewise chaos", "", 1, 10, List.of("us", "eu"), List.of(), HistoryEvent.Acks.REGION))))
                 .containsExactly("no client tapped, so the run proves nothing");
         assertThat(broken(altered(
                         HistoryEvent.RunStarted.class,
                         0,
-                        run -> new HistoryEvent.RunStarted(run.command(), "", 1, 10, List.of(), List.of()))))
+                        run -> new HistoryEvent.RunStarted(
+                                run.command(), "", 1, 10, List.of(), List.of(), HistoryEvent.Acks.REGION))))
                 .containsExactly("the run has no regions");
     }
 

@@ -38,7 +38,7 @@ class CommentChecksTest {
 
     /** a is edited twice. b is deleted in us while eu edits it and replies to it. c gets two verdicts. */
     private final List<HistoryEvent> calls = new ArrayList<>(List.of(
-            new HistoryEvent.RunStarted("likewise chaos", "", 1, 10, NODES, List.of()),
+            new HistoryEvent.RunStarted("likewise chaos", "", 1, 10, NODES, List.of(), HistoryEvent.Acks.REGION),
             write("us", "a", CommentAction.ADD, "first", 1, OperationResult.OK),
             write("us", "a", CommentAction.EDIT, "second", 2, OperationResult.OK),
             write("eu", "a", CommentAction.EDIT, "third", 3, OperationResult.OK),

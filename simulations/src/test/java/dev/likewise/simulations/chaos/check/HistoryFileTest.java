@@ -31,7 +31,13 @@ class HistoryFileTest {
         Path file = directory.resolve("history.jsonl");
         List<HistoryEvent> entries = List.of(
                 new HistoryEvent.RunStarted(
-                        "likewise chaos", "2026-11-30T00:00:00Z", 7, 60, List.of("us", "eu"), List.of("partition")),
+                        "likewise chaos",
+                        "2026-11-30T00:00:00Z",
+                        7,
+                        60,
+                        List.of("us", "eu"),
+                        List.of("partition"),
+                        HistoryEvent.Acks.REGION),
                 new HistoryEvent.Tap(
                         "us", "u\n\"1", "p", true, false, 1, 2, OperationResult.UNKNOWN, 0, false, -1, "", "", ""),
                 new HistoryEvent.Tap(
@@ -62,7 +68,7 @@ class HistoryFileTest {
     }
 
     private static final String RUN =
-            "{'entry':'RunStarted','command':'c','began':'','seed':1,'seconds':1,'nodes':['us','eu'],'faults':['partition']}";
+            "{'entry':'RunStarted','command':'c','began':'','seed':1,'seconds':1,'nodes':['us','eu'],'faults':['partition'],'acks':'REGION'}";
     private static final String END = "{'entry':'End','at':9}";
     private static final String INCOMPLETE = "not exactly one complete run";
     private static final String ANOMALY = "{'entry':'Anomaly','what':'x','at':1}";

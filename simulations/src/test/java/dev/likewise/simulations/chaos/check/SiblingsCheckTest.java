@@ -2,6 +2,7 @@ package dev.likewise.simulations.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.simulations.chaos.check.HistoryEvent.Acks;
 import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ class SiblingsCheckTest {
     private static final HistoryEvent GONE = new HistoryEvent.FinalRegister(ONE, "u", "p", false, "");
 
     private List<String> nodes = List.of(ONE, TWO, "eu");
+    private Acks acks = Acks.REGION;
 
     private static String version(int time, String node) {
         return time + "@" + node + "/a";
@@ -60,7 +62,7 @@ class SiblingsCheckTest {
 
     private String broken(Check check, HistoryEvent... entries) {
         List<HistoryEvent> history = new ArrayList<>(List.of(entries));
-        history.add(0, new HistoryEvent.RunStarted("likewise chaos", "", 1, 10, nodes, List.of()));
+        history.add(0, new HistoryEvent.RunStarted("likewise chaos", "", 1, 10, nodes, List.of(), acks));
         return String.join("\n", check.evaluate(new IndexedHistory(history)).violations());
     }
 
@@ -84,6 +86,23 @@ class SiblingsCheckTest {
     void regionDurableTapMustSurviveTheLossOfItsHomeDisk() {
         assertThat(broken(Check.WINNERS, like(ONE, "region"), loss(ONE), GONE)).contains("is gone");
         assertThat(broken(Check.WINNERS, like(ONE, "node"), loss(ONE), GONE)).isEmpty();
+    }
+
+    @Test
+    void strictAcksAllowNoLossWithADisk() {
+        acks = Acks.TWO_NODES;
+
+        assertThat(broken(Check.WINNERS, like(ONE, "two-nodes"), loss(ONE), GONE))
+                .contains("is gone");
+    }
+
+    @Test
+    void strictAcksAllowNoOtherDurability() {
+        acks = Acks.TWO_REGIONS;
+
+        assertThat(broken(Check.RUN, like(ONE, "two-regions"))).isEmpty();
+        assertThat(broken(Check.RUN, like(ONE, "two-regions"), like(TWO, "region")))
+                .contains("but acks is two-regions");
     }
 
     @Test

@@ -57,6 +57,7 @@ import picocli.CommandLine.Option;
             "  likewise chaos --duration 60s",
             "  likewise chaos --workload toggles,sessions --faults partition,kill --duration 120s",
             "  likewise chaos --regions us,eu --nodes 2 --faults kill,pause,lost-disk,isolate-node,partition",
+            "  likewise chaos --faults lost-region --acks two-regions",
             "  likewise chaos --cells --faults kill,pause,partition",
             "  likewise chaos --regions us,eu --nodes 2 --faults rollout --upgrade-to ../likewise-next",
             "  likewise chaos --faults none --rate 500",
@@ -87,8 +88,9 @@ public final class ChaosCommand extends BaseCommand {
             names = "--faults",
             split = ",",
             paramLabel = "NAME",
-            description = "Faults to inject: names from --list, none, or all (default: all that this machine supports"
-                    + " except jump, because sessions and as_of give no guarantees with such clocks).")
+            description =
+                    "Faults to inject: names from --list, none, or all (default: all that this machine supports"
+                            + " except jump, because sessions and as_of give no guarantees with such clocks). Without --acks two-regions, lost-region loses likes, and is injected only if you name it.")
     private List<String> faults = List.of();
 
     @Option(
@@ -122,7 +124,7 @@ public final class ChaosCommand extends BaseCommand {
             names = "--cells",
             description = "Send all clients through one gateway per region, and split the cell behind them during the"
                     + " faults, twice if time permits. Excludes --nodes and the faults isolate-node, skew, jump,"
-                    + " corrupt and lost-disk.")
+                    + " corrupt, lost-disk and lost-region.")
     private boolean cells;
 
     @Option(
@@ -238,7 +240,7 @@ public final class ChaosCommand extends BaseCommand {
                 .findFirst()
                 .orElseThrow(() -> Failure.usage("--acks: " + acksLabel + " (expected: one of "
                         + names(List.of(Acks.values()), Acks::label) + ")"));
-        List<FaultKind> kinds = kinds(output);
+        List<FaultKind> kinds = kinds(acks, output);
         Optional<Path> otherBuild = otherBuild(kinds, output);
         Optional<Balancer> balancer = kinds.equals(List.of(FaultKind.ROLLOUT)) && nodesPerRegion > 1
                 ? Optional.of(new Balancer())
@@ -352,7 +354,7 @@ public final class ChaosCommand extends BaseCommand {
         }
     }
 
-    private List<FaultKind> kinds(Output output) {
+    private List<FaultKind> kinds(Acks acks, Output output) {
         if (faults.equals(List.of(NONE))) {
             return List.of();
         }
@@ -372,6 +374,8 @@ public final class ChaosCommand extends BaseCommand {
         }
         FaultKind[] applicable = Arrays.stream(FaultKind.values())
                 .filter(kind -> kind != FaultKind.ISOLATE_NODE || nodesPerRegion > 1)
+                .filter(kind ->
+                        kind != FaultKind.LOST_REGION || acks == Acks.TWO_REGIONS || faults.contains(kind.label()))
                 .filter(kind -> !kind.needsOtherBuild() || upgradeTo != null)
                 .filter(kind -> !cells || kind.conflictWithCells().isEmpty())
                 .toArray(FaultKind[]::new);

@@ -33,7 +33,8 @@ enum FaultKind {
     FSYNC(Target.NODES, "some or all syncs of a node fail", "strace"),
     POWER_LOSS(Target.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
     CORRUPT(Target.NODES, "a node restarts with a flipped bit in a table file, and rebuilds itself from a peer"),
-    LOST_DISK(Target.NODES, "a disk is destroyed, its replica retired, and a new node joins");
+    LOST_DISK(Target.NODES, "a disk is destroyed, its replica retired, and a new node joins"),
+    LOST_REGION(Target.NODES, "a region is cut off, all its disks are destroyed, and new nodes join");
 
     private static final Map<String, String> PACKAGES = Map.of(
             "nft",
@@ -81,7 +82,7 @@ enum FaultKind {
             case PARTITION, ONE_WAY, RING, ISOLATE, ISOLATE_NODE, LOSS -> Set.of(Tool.FIREWALL);
             case DISK_FULL, POWER_LOSS -> Set.of(Tool.DISKS);
             case SKEW, JUMP -> Set.of(Tool.CLOCKS);
-            case DELAY, KILL, PAUSE, RESTART, UPGRADE, ROLLOUT, FSYNC, CORRUPT, LOST_DISK -> Set.of();
+            case DELAY, KILL, PAUSE, RESTART, UPGRADE, ROLLOUT, FSYNC, CORRUPT, LOST_DISK, LOST_REGION -> Set.of();
         };
     }
 
@@ -103,7 +104,7 @@ enum FaultKind {
         return switch (this) {
             case ISOLATE_NODE -> Optional.of("a cell has one node per region");
             case SKEW, JUMP -> Optional.of("the lower bound of a gateway's count depends on accurate clocks");
-            case CORRUPT, LOST_DISK ->
+            case CORRUPT, LOST_DISK, LOST_REGION ->
                 Optional.of("the checker cannot tell which taps a lost disk of a splitting cell had");
             default -> Optional.empty();
         };

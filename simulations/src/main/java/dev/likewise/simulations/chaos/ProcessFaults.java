@@ -12,6 +12,7 @@ import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,9 @@ final class ProcessFaults {
 
     /** Longer than {@code acks-timeout}, so that taps are acknowledged with both levels of durability. */
     private static final int SILENCED_MICROS = 500_000;
+
+    /** Longer than {@code acks-timeout} with a strict value, so that a node which then acknowledges a tap loses it. */
+    private static final int REGION_SILENCED_MICROS = 2_000_000;
 
     /** The wait after each node of a rollout, in which the load balancer brings it back into rotation. */
     private static final int SETTLE_MICROS = 3_000_000;
@@ -89,6 +93,7 @@ final class ProcessFaults {
             case POWER_LOSS -> this::powerLoss;
             case CORRUPT -> this::corrupt;
             case LOST_DISK -> this::loseDisk;
+            case LOST_REGION -> this::loseRegion;
         };
     }
 
@@ -243,27 +248,55 @@ final class ProcessFaults {
         });
     }
 
-    /**
-     * Destroys a node's disk. First waits until the peers have everything that the node has acknowledged so far,
-     * because those taps must survive. When the fault ends, the node rejoins under its old name.
-     */
     private Injected loseDisk(SplittableRandom random) throws Exception {
-        linkFaultLock.lock();
-        try {
-            ProcessSite site = any(random);
-            List<ProcessSite> others = othersThan(site);
-            long safeBefore = recorder.now();
-            String replica = awaitReplication(site);
+        ProcessSite site = any(random);
+        return destroy(site.name(), List.of(site), safeBefore -> {
             if (!cluster.siblings(site).isEmpty()) {
                 // First only siblings receive the node's taps, then no node does. A false "region" therefore loses a
                 // tap.
-                silence(site, cluster.outside(site.region()));
-                silence(site, cluster.siblings(site));
+                silence(List.of(site), cluster.outside(site.region()), SILENCED_MICROS);
+                silence(List.of(site), cluster.siblings(site), SILENCED_MICROS);
             }
             site.kill();
             recorder.add(new HistoryEvent.DiskLost(site.name(), safeBefore, recorder.now()));
-            site.process().loseDisk();
-            return new Injected(site.name(), () -> replace(site, replica, others.get(0)));
+        });
+    }
+
+    /** The region's links fail first, so that any tap which it acknowledges without a copy elsewhere is lost. */
+    private Injected loseRegion(SplittableRandom random) throws Exception {
+        String region = region(index(random));
+        List<ProcessSite> sites = cluster.in(region);
+        return destroy(region, sites, safeBefore -> {
+            silence(sites, cluster.outside(region), REGION_SILENCED_MICROS);
+            for (ProcessSite site : sites) {
+                site.kill();
+            }
+            recorder.add(new HistoryEvent.RegionLost(region, safeBefore, recorder.now()));
+        });
+    }
+
+    /** Kills the nodes whose disks will be destroyed, and records the loss. */
+    private interface Crash {
+        void happen(long safeBefore) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Destroys the disks of nodes. First waits until the peers have everything that they have acknowledged so far,
+     * because those taps must survive. When the fault ends, the nodes rejoin under their old names.
+     */
+    private Injected destroy(String detail, List<ProcessSite> sites, Crash crash) throws Exception {
+        linkFaultLock.lock();
+        try {
+            long safeBefore = recorder.now();
+            List<String> replicas = new ArrayList<>();
+            for (ProcessSite site : sites) {
+                replicas.add(awaitReplication(site));
+            }
+            crash.happen(safeBefore);
+            for (ProcessSite site : sites) {
+                site.process().loseDisk();
+            }
+            return new Injected(detail, () -> replace(sites, replicas));
         } catch (Exception | Error e) {
             linkFaultLock.unlock();
             throw e;
@@ -342,12 +375,15 @@ final class ProcessFaults {
         return replica;
     }
 
-    /** Drops the node's frames to these peers until its process exits, and lets clients tap briefly. */
-    private void silence(ProcessSite site, List<ProcessSite> peers) throws IOException, InterruptedException {
-        for (ProcessSite peer : peers) {
-            http.call("PUT", link(site, peer), "{\"direction\":\"out\",\"state\":\"partitioned\"}");
+    /** Drops the nodes' frames to these peers until their processes exit, and lets clients tap for a while. */
+    private void silence(List<ProcessSite> sites, List<ProcessSite> peers, int micros)
+            throws IOException, InterruptedException {
+        for (ProcessSite site : sites) {
+            for (ProcessSite peer : peers) {
+                http.call("PUT", link(site, peer), "{\"direction\":\"out\",\"state\":\"partitioned\"}");
+            }
         }
-        pause(SILENCED_MICROS);
+        pause(micros);
     }
 
     private static String state(ProcessSite site) {
@@ -378,12 +414,15 @@ final class ProcessFaults {
      * An empty node retires its previous incarnation itself. Without siblings an operator does so first, so that both
      * paths are tested.
      */
-    private void replace(ProcessSite site, String replica, ProcessSite operator) throws Exception {
+    private void replace(List<ProcessSite> sites, List<String> replicas) throws Exception {
         try {
-            if (cluster.siblings(site).isEmpty()) {
-                http.call("POST", operator.adminUrl() + "/v1/admin/retire", "{\"replica\":\"" + replica + "\"}");
+            ProcessSite first = sites.get(0);
+            if (cluster.siblings(first).isEmpty()) {
+                String operator = othersThan(first).get(0).adminUrl();
+                http.call("POST", operator + "/v1/admin/retire", "{\"replica\":\"" + replicas.get(0) + "\"}");
             }
-            site.start();
+            sites.forEach(ProcessSite::launch);
+            sites.forEach(site -> site.process().awaitReady());
         } finally {
             linkFaultLock.unlock();
         }

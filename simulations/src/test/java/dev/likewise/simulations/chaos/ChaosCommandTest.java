@@ -124,6 +124,22 @@ class ChaosCommandTest {
     }
 
     @Test
+    void destroyedRegionLosesLikesUnlessTwoRegionsAreRequired() {
+        String arguments =
+                "--duration 6s --regions us,eu --workload hot --faults lost-region --seed 1 --out " + directory;
+
+        assertThat(run((arguments + "/strict --acks two-regions").split(" ")))
+                .as("%s", printed)
+                .isZero();
+        assertThat(printed.toString()).contains("ok     no acknowledged like is lost with a region");
+
+        assertThat(run((arguments + "/default").split(" "))).as("%s", printed).isEqualTo(1);
+        assertThat(printed.toString())
+                .containsPattern("[1-9]\\d* acknowledged likes and 0 unlikes were lost.*set acks to two-regions")
+                .contains("FAILED: 1 of ");
+    }
+
+    @Test
     void cellIsSplitBehindGateways() {
         String arguments =
                 "--cells --duration 5s --workload hot --rate 20 --faults pause --out " + directory.resolve("run");

@@ -598,6 +598,43 @@ public enum Check {
         }
     },
 
+    /**
+     * Counts the pairs whose last acknowledged tap has been undone. Unlike {@link #WINNERS}, it excuses no loss that
+     * {@code acks} allows, because whoever destroys a region wants to know what that costs.
+     */
+    REGION_LOSS("no acknowledged like is lost with a region") {
+        @Override
+        void check(IndexedHistory history, Verdict.Builder verdict) {
+            if (history.all(HistoryEvent.RegionLost.class).isEmpty()) {
+                return;
+            }
+            List<HistoryEvent.Tap> lost = new ArrayList<>();
+            for (HistoryEvent.FinalRegister stored : history.all(HistoryEvent.FinalRegister.class)) {
+                Pair pair = new Pair(stored.post(), stored.user());
+                String version = history.acknowledgedVersion(pair, stored.version());
+                HistoryEvent.Tap last = history.taps().getOrDefault(pair, List.of()).stream()
+                        .filter(tap -> tap.outcome() == OperationResult.OK)
+                        .max(Comparator.comparing(HistoryEvent.Tap::version))
+                        .orElse(null);
+                if (last != null && last.like() != stored.present() && version.compareTo(last.version()) < 0) {
+                    lost.add(last);
+                } else if (last != null) {
+                    verdict.require(true, "%s", pair);
+                }
+            }
+            if (!lost.isEmpty()) {
+                long likes = lost.stream().filter(HistoryEvent.Tap::like).count();
+                verdict.require(
+                        false,
+                        "%d acknowledged likes and %d unlikes were lost (such as %s)%s",
+                        likes,
+                        lost.size() - likes,
+                        new Pair(lost.get(0).post(), lost.get(0).user()),
+                        history.acks() == Acks.TWO_REGIONS ? "" : "; to prevent this, set acks to two-regions");
+            }
+        }
+    },
+
     /** At least one split cut over, each of them ended, and no node's audit found anything. */
     SPLITS("a cell was split, every split ended, and all cells audit clean") {
         @Override
@@ -644,6 +681,8 @@ public enum Check {
     public static List<Check> of(IndexedHistory history) {
         return ALL.stream()
                 .filter(check -> check != SPLITS || history.hasCells())
+                .filter(check -> check != REGION_LOSS
+                        || !history.all(HistoryEvent.RegionLost.class).isEmpty())
                 .filter(check -> check != AVAILABILITY
                         || !history.all(HistoryEvent.RequestEnded.class).isEmpty())
                 .toList();

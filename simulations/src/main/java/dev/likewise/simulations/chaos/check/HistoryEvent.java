@@ -159,6 +159,13 @@ public sealed interface HistoryEvent {
      */
     record DiskLost(String node, long safeBefore, long at) implements HistoryEvent {}
 
+    /**
+     * All disks of a region were destroyed at once.
+     *
+     * @param safeBefore all other regions reported that they had the taps acknowledged before this time
+     */
+    record RegionLost(String region, long safeBefore, long at) implements HistoryEvent {}
+
     /** The run has cells, so the nodes of {@link RunStarted} are gateways. */
     record CellsStarted() implements HistoryEvent {}
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A history, indexed for the checks. */
@@ -21,6 +22,7 @@ public final class IndexedHistory {
     private final List<HistoryEvent> entries;
     private final Map<Pair, List<HistoryEvent.Tap>> taps;
     private final List<HistoryEvent.DiskLost> losses;
+    private final List<HistoryEvent.RegionLost> regionLosses;
     private final boolean cells;
     private final Acks acks;
     private final List<String> nodes;
@@ -38,6 +40,7 @@ public final class IndexedHistory {
                 .collect(Collectors.groupingBy(
                         tap -> new Pair(tap.post(), tap.user()), LinkedHashMap::new, Collectors.toList()));
         this.losses = all(HistoryEvent.DiskLost.class);
+        this.regionLosses = all(HistoryEvent.RegionLost.class);
         this.cells = !all(HistoryEvent.CellsStarted.class).isEmpty();
         this.acks = all(HistoryEvent.RunStarted.class).stream()
                 .map(HistoryEvent.RunStarted::acks)
@@ -116,16 +119,28 @@ public final class IndexedHistory {
     }
 
     /**
-     * Returns whether a destroyed disk may have had the only copy of a tap. A region loses one disk at a time, so a tap
-     * on two disks is never at risk.
+     * Returns whether destroyed disks may have had all copies of a tap. Unless the whole region is destroyed, it loses one
+     * disk at a time, so a tap on two disks is safe.
      */
     boolean isAtRisk(HistoryEvent.Tap tap) {
+        return mayBeLostWithRegion(tap.node(), tap.begin(), tap.end())
+                || (!tap.onTwoDisks() && mayBeLostWithDisk(node -> isExecutedBy(tap, node), tap.begin(), tap.end()));
+    }
+
+    private boolean mayBeLostWithDisk(Predicate<String> executedBy, long begin, long end) {
         return !acks.isStrict()
-                && !tap.onTwoDisks()
                 && losses.stream()
-                        .anyMatch(loss -> isExecutedBy(tap, loss.node())
-                                && tap.end() >= loss.safeBefore()
-                                && tap.begin() <= loss.at());
+                        .anyMatch(
+                                loss -> executedBy.test(loss.node()) && end >= loss.safeBefore() && begin <= loss.at());
+    }
+
+    private boolean mayBeLostWithRegion(String node, long begin, long end) {
+        boolean inTwoRegions = acks == Acks.TWO_REGIONS || (acks == Acks.TWO_NODES && !hasSiblings(node));
+        return !inTwoRegions
+                && regionLosses.stream()
+                        .anyMatch(loss -> loss.region().equals(regionName(node))
+                                && end >= loss.safeBefore()
+                                && begin <= loss.at());
     }
 
     /** Returns whether the response shows that this node executed the tap. */
@@ -179,11 +194,8 @@ public final class IndexedHistory {
      */
     boolean isGuaranteed(HistoryEvent.Write write) {
         return write.outcome() == OperationResult.OK
-                && (acks.isStrict()
-                        || losses.stream()
-                                .noneMatch(loss -> regionOf(write.node()).contains(loss.node())
-                                        && write.end() >= loss.safeBefore()
-                                        && write.begin() <= loss.at()));
+                && !mayBeLostWithRegion(write.node(), write.begin(), write.end())
+                && !mayBeLostWithDisk(regionOf(write.node())::contains, write.begin(), write.end());
     }
 
     /** As for a tap, but only for a write that received a response. */

@@ -50,6 +50,7 @@ class HistoryFileTest {
                 new HistoryEvent.ChangeObserved("pages-us", "us", "x:0.1.0", "p", "u", 0.25, false, "01@us/us-1/a"),
                 new HistoryEvent.FaultInjected("partition", "LINKS", "us and eu", Clocks.SKEWED, 1, 2),
                 new HistoryEvent.DiskLost("us", 3, 4),
+                new HistoryEvent.RegionLost("us", 3, 4),
                 new HistoryEvent.Converged("us", "p", 1, List.of("u")),
                 new HistoryEvent.FinalRegister("us", "u", "p", true, "v"),
                 new HistoryEvent.ReactionsRead("us", "p", 1, Map.of("❤️", 1L), Map.of("u", List.of("❤️"))),

@@ -7,6 +7,8 @@ import dev.likewise.simulations.chaos.check.HistoryEvent.OperationResult;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Histories of a region with two nodes. Each test injects an error, and shows a similar history that is allowed. */
 class SiblingsCheckTest {
@@ -16,6 +18,8 @@ class SiblingsCheckTest {
     private static final long FAST = 2_000;
     private static final long FAILED_OVER = 160_000;
     private static final HistoryEvent GONE = new HistoryEvent.FinalRegister(ONE, "u", "p", false, "");
+
+    private static final HistoryEvent REGION_LOST = new HistoryEvent.RegionLost("us", 0, 3 * SECOND);
 
     private List<String> nodes = List.of(ONE, TWO, "eu");
     private Acks acks = Acks.REGION;
@@ -103,6 +107,43 @@ class SiblingsCheckTest {
         assertThat(broken(Check.RUN, like(ONE, "two-regions"))).isEmpty();
         assertThat(broken(Check.RUN, like(ONE, "two-regions"), like(TWO, "region")))
                 .contains("but acks is two-regions");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REGION, false", "TWO_NODES, false", "TWO_REGIONS, true"})
+    void onlyTwoRegionsGuaranteeThatALikeSurvivesItsRegion(Acks setting, boolean guaranteed) {
+        acks = setting;
+        HistoryEvent like = like(ONE, setting.label());
+
+        assertThat(broken(Check.WINNERS, like, REGION_LOST, GONE).contains("is gone"))
+                .isEqualTo(guaranteed);
+        assertThat(broken(Check.REGION_LOSS, like, REGION_LOST, GONE))
+                .isEqualTo("1 acknowledged likes and 0 unlikes were lost (such as u -> p)"
+                        + (guaranteed ? "" : "; to prevent this, set acks to two-regions"));
+    }
+
+    @Test
+    void lostRegionExcusesOnlyItsOwnLastTaps() {
+        HistoryEvent like = like(ONE, "region");
+
+        assertThat(broken(Check.WINNERS, like, new HistoryEvent.RegionLost("eu", 0, 3 * SECOND), GONE))
+                .contains("is gone");
+        assertThat(broken(Check.WINNERS, like, new HistoryEvent.RegionLost("us", 2 * SECOND, 3 * SECOND), GONE))
+                .contains("is gone");
+    }
+
+    @Test
+    void tapIsLostOnlyIfAnOlderStateReturns() {
+        HistoryEvent like = like(ONE, "region");
+        HistoryEvent unlike = tap(false, 2, FAST, version(6, ONE), "region");
+        HistoryEvent liked = new HistoryEvent.FinalRegister(ONE, "u", "p", true, version(5, ONE));
+        HistoryEvent unlikedLater = new HistoryEvent.FinalRegister(ONE, "u", "p", false, version(7, "eu"));
+
+        assertThat(broken(Check.REGION_LOSS, like, unlike, REGION_LOST, liked))
+                .contains("0 acknowledged likes and 1 unlikes");
+        assertThat(broken(Check.REGION_LOSS, like, unlike, REGION_LOST, GONE)).isEmpty();
+        assertThat(broken(Check.REGION_LOSS, like, REGION_LOST, liked)).isEmpty();
+        assertThat(broken(Check.REGION_LOSS, like, REGION_LOST, unlikedLater)).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.likewise.simulations.bench;
 
 import dev.likewise.cli.client.Connector;
 import dev.likewise.cli.client.Trust;
+import dev.likewise.client.Admin.LinkFault;
 import dev.likewise.client.Admin.Peer;
 import dev.likewise.client.AdminClient;
 import dev.likewise.client.NodeClient;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -121,6 +123,14 @@ final class Nodes implements Server {
 
     boolean haveOtherRegions() {
         return otherRegions > 0;
+    }
+
+    /** Adds a round-trip time between the first region and the others, which inject it. Needs the setting chaos. */
+    void delayLinks(Duration roundTrip) {
+        LinkFault delay =
+                new LinkFault("both", false, Optional.of(roundTrip.dividedBy(2)), Optional.empty(), Optional.empty());
+        all.subList(all.size() - otherRegions, all.size())
+                .forEach(node -> node.admin().setLinkFault("r1", delay));
     }
 
     Path launcher() {

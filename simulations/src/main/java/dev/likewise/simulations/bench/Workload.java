@@ -19,7 +19,9 @@ enum Workload {
     LARGE_STORE("scattered in a large store, compared with a small one or with --upkeep"),
     CELLS("hot-post through a gateway over one cell and over two, compared with a node alone"),
     DEPLOYED("likes in all regions with TLS, tokens and idempotency keys, compared with a plain node"),
-    APPLY_REMOTE("a region applies the likes of other regions, compared with its own pipelined likes");
+    APPLY_REMOTE("a region applies the likes of other regions, compared with its own pipelined likes"),
+    ACKS_THROUGHPUT("acks two-regions compared with the default, with 80 ms between regions and many clients"),
+    ACKS_LATENCY("acks-throughput at 100 likes per second");
 
     private final String description;
 
@@ -29,7 +31,11 @@ enum Workload {
 
     /** Workloads that need the same nodes share a {@link Testbed}, so their servers warm up only once. */
     boolean sharesServersWith(Workload other) {
-        return Stream.of(EnumSet.of(this), EnumSet.of(SIGNED_IN, OVERLOAD), EnumSet.range(SCATTERED, SKEWED))
+        return Stream.of(
+                        EnumSet.of(this),
+                        EnumSet.of(SIGNED_IN, OVERLOAD),
+                        EnumSet.range(SCATTERED, SKEWED),
+                        EnumSet.of(ACKS_THROUGHPUT, ACKS_LATENCY))
                 .anyMatch(group -> group.contains(this) && group.contains(other));
     }
 

@@ -7,6 +7,7 @@ import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.bench.Generator.Sample;
 import dev.likewise.simulations.bench.IdentityProvider.Tokens;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,13 @@ final class Workloads {
     private static final int KNOWN_REQUESTS = 3;
     private static final int KNOWN_PER_SECOND = 200;
     private static final int WORLD_POSTS = 10_000;
+
+    private static final Duration ROUND_TRIP = Duration.ofMillis(80);
+
+    /** The multiplier for acks-throughput. With too few requests in flight, the round trip alone limits the rate. */
+    private static final int ACKS_WIDE = 32;
+
+    private static final int ACKS_LOW_PER_SECOND = 100;
 
     private final Testbed testbed;
     private final BenchOptions options;
@@ -78,6 +86,8 @@ final class Workloads {
             case CELLS -> cells();
             case DEPLOYED -> deployed(algorithm);
             case APPLY_REMOTE -> applyRemote();
+            case ACKS_THROUGHPUT -> acks(algorithm, ACKS_WIDE * options.connections, 0);
+            case ACKS_LATENCY -> acks(algorithm, options.connections, ACKS_LOW_PER_SECOND);
         }
         comparison.run();
     }
@@ -184,6 +194,21 @@ final class Workloads {
                     nodes.name(),
                     nodes,
                     nodes.load(Protocol.HTTP, Traffic.sessions(options.posts), options.connections));
+        }
+    }
+
+    /** @param perSecond 0 for clients that wait for each response */
+    private void acks(String algorithm, int connections, double perSecond) throws IOException {
+        IdentityProvider provider = testbed.identityProvider();
+        for (String acks : List.of("two-regions", "region")) {
+            List<String> settings = new ArrayList<>(options.settingsAnd(provider.settings()));
+            settings.addAll(List.of("chaos=true", "acks=" + acks));
+            for (Nodes nodes : testbed.nodes("-" + acks, new Nodes.Topology(options.nodes, 1, false, settings))) {
+                nodes.delayLinks(ROUND_TRIP);
+                Traffic traffic = Traffic.sessions(options.posts).signedIn(provider.newUsers(algorithm));
+                Load load = nodes.load(Protocol.signedIn(algorithm), traffic, connections);
+                comparison.addContender(nodes.name(), nodes, load.withRate(perSecond));
+            }
         }
     }
 

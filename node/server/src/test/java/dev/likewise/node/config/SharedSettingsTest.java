@@ -57,7 +57,7 @@ class SharedSettingsTest {
                 setting,
                 switch (setting) {
                     case "auth" -> "jwt";
-                    case "acks" -> "two-nodes";
+                    case "acks" -> "node";
                     case "features" -> "comments";
                     case "reactions" -> Reaction.format(CommentSettings.DEFAULT.reactions()) + ",appended";
                     case "private-reads", "jwt-allow-anonymous" -> "true";

@@ -15,8 +15,10 @@ import dev.likewise.node.testing.SocketClient;
 import dev.likewise.replication.region.Homes;
 import dev.likewise.testkit.Slow;
 import dev.likewise.testkit.Waits;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -282,6 +284,15 @@ class StrictAcksTest {
         assertThat(call(user, "DELETE", LIKES, "")).contains("outcome-unknown", "has confirmed the write in time");
         assertThat(us.view().shards())
                 .allMatch(shard -> shard.applied().seq(us.view().self()) == 0);
+    }
+
+    @Test
+    void peerWhoseDataDirectoryIsDeletedConfirmsNoCopy() throws IOException {
+        start("two-regions", "2s", "us-1", "eu-1");
+        Files.delete(dir.resolve("a").resolve("eu").resolve("db").resolve("LOCK"));
+        eventually(() -> assertThat(nodes.get(1).notReady().orElse("")).contains("deleted or replaced"));
+
+        assertThat(call("ann", "POST", LIKES, "")).contains("outcome-unknown");
     }
 
     @Test

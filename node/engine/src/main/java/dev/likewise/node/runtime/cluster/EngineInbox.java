@@ -11,6 +11,7 @@ import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.LinkDriver.Successor;
 import dev.likewise.replication.link.MembershipStatus.Obstacle;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.wire.Message;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,9 +48,14 @@ final class EngineInbox implements ShardInbox {
                 .anyMatch(member -> members.get(member).gossip().contains(address));
     }
 
+    /** Deleted files can still be synced, but peers must not count them as a copy of their writes. */
     @Override
     public void deliver(int shard, Input input) {
-        engine.deliver(shard, input);
+        boolean bringsWrites = input instanceof Input.Received received
+                && (received.message() instanceof Message.Deltas || received.message() instanceof Message.SnapshotPart);
+        if (!bringsWrites || !engine.lifecycle().has(Fault.DISK_GONE)) {
+            engine.deliver(shard, input);
+        }
     }
 
     @Override

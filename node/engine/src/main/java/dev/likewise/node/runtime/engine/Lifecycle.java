@@ -154,7 +154,7 @@ public final class Lifecycle {
         publish();
     }
 
-    synchronized boolean has(Fault fault) {
+    public synchronized boolean has(Fault fault) {
         return faults.containsKey(fault);
     }
 

@@ -250,6 +250,7 @@ groups:
           runbook_url: '{{ range query "likewise:runbooks" }}{{ .Labels.url }}{{ end }}/docs/operate/runbooks/load#likewiseerrorbudgetslow'
       - alert: LikewiseLatencyHigh
         # Either burn rate, for the latency objectives: 99.9 % of taps within 100 ms, and 99.99 % of reads within 50 ms.
+        # Taps that require a second copy have 500 ms.
         expr: |
           topk by (instance) (1,
             (
@@ -636,7 +637,11 @@ groups:
           slo: taps
         expr: |
           sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[5m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[5m]))
+          - (
+            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.5"}[5m]))
+              and on (instance) likewise_acks_strict == 1
+            or sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[5m]))
+          )
       - record: likewise:taps:increase30m
         labels:
           slo: taps
@@ -650,7 +655,11 @@ groups:
           slo: taps
         expr: |
           sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[30m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[30m]))
+          - (
+            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.5"}[30m]))
+              and on (instance) likewise_acks_strict == 1
+            or sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[30m]))
+          )
       - record: likewise:taps:increase1h
         labels:
           slo: taps
@@ -664,7 +673,11 @@ groups:
           slo: taps
         expr: |
           sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[1h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[1h]))
+          - (
+            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.5"}[1h]))
+              and on (instance) likewise_acks_strict == 1
+            or sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[1h]))
+          )
       - record: likewise:taps:increase6h
         labels:
           slo: taps
@@ -678,7 +691,11 @@ groups:
           slo: taps
         expr: |
           sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[6h]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[6h]))
+          - (
+            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.5"}[6h]))
+              and on (instance) likewise_acks_strict == 1
+            or sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[6h]))
+          )
       - record: likewise:reads:increase5m
         labels:
           slo: reads

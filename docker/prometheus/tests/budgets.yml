@@ -25,6 +25,20 @@ tests:
         alertname: LikewiseErrorBudgetFast
       - eval_time: 90m
         alertname: LikewiseErrorBudgetSlow
+  - name: taps that require a second copy may take a round trip to another continent
+    interval: 1m
+    input_series:
+      - series: 'likewise_acks_strict{instance="us-1"}'
+        values: '1x120'
+      - series: 'likewise_http_request_duration_seconds_bucket{instance="us-1",route="/v1/posts/{post}/likes",method="POST",status="201",le="0.1"}'
+        values: '0x120'
+      - series: 'likewise_http_request_duration_seconds_bucket{instance="us-1",route="/v1/posts/{post}/likes",method="POST",status="201",le="0.5"}'
+        values: '0+6000x120'
+      - series: 'likewise_http_request_duration_seconds_count{instance="us-1",route="/v1/posts/{post}/likes",method="POST",status="201"}'
+        values: '0+6000x120'
+    alert_rule_test:
+      - eval_time: 90m
+        alertname: LikewiseLatencyHigh
   - name: failed taps burn the error budget, and do not count as slow
     interval: 1m
     input_series:

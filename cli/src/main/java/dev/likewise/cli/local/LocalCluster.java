@@ -20,6 +20,7 @@ import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.runtime.store.RocksNodeStore;
+import dev.likewise.replication.region.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,15 +86,26 @@ final class LocalCluster implements AutoCloseable {
 
     private void startNodes(
             List<String> cells, List<String> regions, int nodesPerRegion, Hosts hosts, Ports ports, Time time) {
+        requireSecondCopy(regions.size(), nodesPerRegion);
         for (int number = 1; number <= nodesPerRegion; number++) {
             for (String cell : cells) {
                 for (String region : regions) {
                     start(cell, config(cell, region, number, hosts, ports));
                 }
             }
-            nodes().forEach(node -> NodeCommand.awaitReady(node.server(), time));
+            // A node may accept no writes until a later one holds their second copy.
+            nodes().forEach(node -> NodeCommand.awaitReady(node.server().view()::notReadable, time));
         }
+        nodes().forEach(node -> NodeCommand.awaitReady(node.server().view()::notReady, time));
         await(this::areConnected, "the nodes cannot connect to each other", time);
+    }
+
+    private void requireSecondCopy(int regions, int nodesPerRegion) {
+        Durability acks = Durability.ofLabel(settings.get("acks"));
+        if (regions == 1 && (acks == Durability.TWO_REGIONS || (acks.isStrict() && nodesPerRegion == 1))) {
+            throw Failure.usage(
+                    "acks: " + acks.label() + " without a peer for the second copy (expected: at least two --regions)");
+        }
     }
 
     private synchronized void start(String cell, NodeConfig config) {

@@ -221,12 +221,8 @@ public final class NodeCommand extends BaseCommand {
         }
     }
 
-    /** Waits until a node accepts reads and writes. A new node first fetches its cluster's data. */
-    static void awaitReady(Node node, Time time) {
-        awaitReady(() -> node.view().notReady(), time);
-    }
-
-    private static void awaitReady(Supplier<Optional<String>> notReady, Time time) {
+    /** Waits until a node has no reason left not to serve. A new node first fetches its cluster's data. */
+    static void awaitReady(Supplier<Optional<String>> notReady, Time time) {
         while (notReady.get().isPresent() && !Thread.currentThread().isInterrupted()) {
             time.pause(PAUSE);
         }

@@ -61,6 +61,15 @@ class DevCommandTest {
     }
 
     @Test
+    void strictAcksWaitForTheSiblingAndNeedAPeer() throws Exception {
+        String command = "dev --port 0 --regions us --quiet-start --json --set acks=two-nodes";
+        try (RunningCommand dev = new RunningCommand((command + " --nodes 2").split(" "))) {
+            assertThat(run("like p1 --user u1 --json --url " + url(dev)).out()).contains("two-nodes");
+        }
+        assertThat(run(command).err()).contains("without a peer for the second copy");
+    }
+
+    @Test
     void setCanRequireTokensForReads(@TempDir Path dir) throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), "0123456789abcdefghijklmnopqrstuvwxyzABCDEFG");
         try (RunningCommand dev = new RunningCommand(

@@ -37,7 +37,7 @@ public final class Forum implements AutoCloseable {
 
     public Forum(NodeConfig config) {
         node = Node.start(TestCluster.foundIfFirst(config));
-        NodeCommand.awaitReady(node, Time.SYSTEM);
+        NodeCommand.awaitReady(node.view()::notReady, Time.SYSTEM);
     }
 
     /** Returns the settings of a node that founds a cluster, or joins these peers. */

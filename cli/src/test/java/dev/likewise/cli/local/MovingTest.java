@@ -339,7 +339,7 @@ class MovingTest {
     private Node start(NodeConfig config) {
         Node node = Node.start(TestCluster.foundIfFirst(config));
         nodes.add(node);
-        NodeCommand.awaitReady(node, Time.SYSTEM);
+        NodeCommand.awaitReady(node.view()::notReady, Time.SYSTEM);
         return node;
     }
 

@@ -42,7 +42,7 @@ public final class Gateway implements AutoCloseable {
     private Gateway(GatewayConfig config, ApiSettings settings) throws IOException {
         this.config = config;
         client = new CellClient(config, settings, supervisor);
-        metrics = new ProcessMetrics(monitored, Clock.systemUTC());
+        metrics = new ProcessMetrics(monitored, client.cells()::requiresSecondCopy, Clock.systemUTC());
         monitored.add(supervisor, client);
     }
 

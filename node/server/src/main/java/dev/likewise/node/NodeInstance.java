@@ -125,7 +125,7 @@ final class NodeInstance implements AutoCloseable {
         DroppedWrites dropped = new DroppedWrites(files, engine, WithheldWrites::lastWriteLine, writeRecovery::start);
         split = new LocalSplit(cell, links, writeRecovery::isPending, dropped, supervisor);
 
-        metrics = new ProcessMetrics(monitored, Clock.systemUTC());
+        metrics = new ProcessMetrics(monitored, replicator.siblings().acks()::isStrict, Clock.systemUTC());
         health = new HealthMonitor(config, engine, links, monitored, metrics::samples, Clock.systemUTC(), supervisor);
         view = new LocalView(config, engine, links, replicator.siblings(), writeRecovery, health);
         faults = settings.node().chaos()

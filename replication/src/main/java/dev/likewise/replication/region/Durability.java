@@ -3,6 +3,7 @@ package dev.likewise.replication.region;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.proto.DurabilityLevel;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Which disks hold a write when it is acknowledged, from the weakest promise to the strongest. As a value of the setting
@@ -33,6 +34,14 @@ public enum Durability {
             case DURABILITY_LEVEL_TWO_NODES -> TWO_NODES;
             case DURABILITY_LEVEL_TWO_REGIONS -> TWO_REGIONS;
         };
+    }
+
+    /** Returns the level with a {@link #label}, or {@link #NODE} if this version has none. */
+    public static Durability ofLabel(String label) {
+        return Stream.of(values())
+                .filter(each -> each.label.equals(label))
+                .findFirst()
+                .orElse(NODE);
     }
 
     public DurabilityLevel toWire() {

@@ -395,6 +395,22 @@ public enum Alert {
                 "the-data-directory-is-gone");
     }
 
+    /** Creates the variant of {@link #NOT_WRITABLE} for a node that cannot get the second copy that it requires. */
+    public static HealthIssue noSecondCopy(String node, String detail, List<Step> steps) {
+        return new HealthIssue(
+                NOT_WRITABLE.title(),
+                NOT_WRITABLE.level,
+                List.of(node),
+                format(NOT_WRITABLE.summary, node),
+                detail,
+                SAFE,
+                "No acknowledged like is lost. New writes go to a sibling or are rejected.",
+                "Start the peer that is to hold the second copy, or repair its disk or link. Writes then resume"
+                        + " automatically. To accept them without that copy, restart this node with acks=region until then.",
+                steps,
+                "writes-do-not-get-their-second-copy");
+    }
+
     /** Creates the critical variant of {@link Notice#CELL_MISMATCH} for an empty or outdated node. */
     public static HealthIssue cellDataMissing(String node, String advice) {
         return new HealthIssue(

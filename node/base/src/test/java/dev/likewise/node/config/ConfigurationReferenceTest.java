@@ -173,7 +173,8 @@ class ConfigurationReferenceTest {
     private static String defaultOf(SettingItem item) {
         String value = item.setting().value();
         if (value.isEmpty()) {
-            return item.isRequired() ? "required" : "none";
+            boolean isDescribed = item.setting().help().contains("the default is");
+            return item.isRequired() ? "required" : isDescribed ? "see description" : "none";
         }
         return item.dependsOnMachine() ? value : "`" + value + "`";
     }

@@ -20,6 +20,7 @@ import dev.likewise.replication.proto.ForwardFrame;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import dev.likewise.replication.proto.Push;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Homes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -162,6 +163,13 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
     /** Returns the node that receives a cell's reads without a user, or {@code null} if no node is serving. */
     CellLink nearest(Cell cell) {
         return selectNode(cell.name(), defaultRoutingKey, false, false, List.of());
+    }
+
+    /** Returns whether any node has reported a strict value of {@code acks}. */
+    public boolean requiresSecondCopy() {
+        return links.all().stream()
+                .map(link -> link.nodeState().status().getSharedSettingsOrDefault("acks", ""))
+                .anyMatch(acks -> Durability.ofLabel(acks).isStrict());
     }
 
     /** Returns whether any node in the {@link KeyRegion} of a cell is serving. */

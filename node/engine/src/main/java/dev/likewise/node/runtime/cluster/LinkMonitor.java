@@ -6,6 +6,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.engine.Engine;
+import dev.likewise.node.runtime.engine.Lifecycle;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.telemetry.Alert;
 import dev.likewise.node.telemetry.Formats;
@@ -176,7 +177,10 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
         }
     }
 
-    /** Without any link, the cause is a missing member, which the cluster's health reports. */
+    /**
+     * Without any link, the cause is a missing member, which the cluster's health reports. A node that requires a second
+     * copy has not acknowledged such writes.
+     */
     private void checkUnreplicated(HealthCheck check) {
         double leastLag = check.metrics().all("likewise_replication_lag_seconds").stream()
                 .filter(lag -> lag.label("origin").equals(check.node())
@@ -186,6 +190,7 @@ public record LinkMonitor(NodeConfig config, Engine engine, PeerLinks links) imp
                 .orElse(0);
         if (leastLag > Threshold.UNREPLICATED_SECONDS.value()
                 && !links.linked().isEmpty()
+                && !engine.lifecycle().has(Lifecycle.Fault.NO_SECOND_COPY)
                 && check.metrics().value("likewise_unsent_deltas").orElse(0) > 0) {
             check.raise(Notice.WRITES_UNREPLICATED.issue(check.node(), lagSteps(check)));
         }

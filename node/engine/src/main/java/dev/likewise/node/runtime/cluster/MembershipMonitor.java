@@ -100,11 +100,7 @@ public record MembershipMonitor(Engine engine, ActiveStore store, Replicator rep
                 harmless(issue(check, reason, check.clockStep())).withAdvice(resumes);
             case MISSED_CUTOVER ->
                 issue(check, reason, machine.likewise("check which cells have its users:", "cells list"));
-            case NO_SECOND_COPY ->
-                harmless(issue(check, reason, peersStep(check)))
-                        .withAdvice(
-                                "Start such a node, or repair its disk or network. Writes then resume"
-                                        + " automatically. To accept writes on one disk instead, restart this node with acks region.");
+            case NO_SECOND_COPY -> Alert.noSecondCopy(node, reason, List.of(peersStep(check)));
         };
     }
 

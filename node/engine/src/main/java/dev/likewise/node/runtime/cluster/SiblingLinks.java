@@ -61,7 +61,7 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
         this.engine = engine;
         this.region = new Region(settings, engine.self(), shards, this, Optional.of(idempotencyRecords));
         this.settings = settings;
-        region.shortage().ifPresent(this::rejectWrites);
+        region.shortage().ifPresent(shortage -> engine.lifecycle().raise(Fault.NO_SECOND_COPY, describe(shortage)));
     }
 
     /** The state machine, for {@code Gossip}. */
@@ -82,6 +82,7 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
                         timedOut);
             }
             action.run();
+            region.shortage().ifPresent(shortage -> LOG.info("Not accepting writes yet: {}", describe(shortage)));
             caughtUp.countDown();
         }));
         try {
@@ -215,7 +216,8 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
     @Override
     public void shortageChanged(Optional<Region.CopyShortage> shortage) {
         if (shortage.isPresent()) {
-            String reason = rejectWrites(shortage.get());
+            String reason = describe(shortage.get());
+            engine.lifecycle().raise(Fault.NO_SECOND_COPY, reason);
             if (engine.isOperational()) {
                 LOG.warn("Rejecting writes: {}", reason);
             }
@@ -225,15 +227,12 @@ public final class SiblingLinks implements Siblings, Region.Host, Monitored {
         }
     }
 
-    /** Returns the reason that clients are given. */
-    private String rejectWrites(Region.CopyShortage shortage) {
-        String reason = because(
+    private String describe(Region.CopyShortage shortage) {
+        return because(
                 switch (shortage) {
                     case NO_PEER -> "is connected";
                     case PEERS_BEHIND -> "has caught up with this node";
                 });
-        engine.lifecycle().raise(Fault.NO_SECOND_COPY, reason);
-        return reason;
     }
 
     private String because(String predicate) {

@@ -15,6 +15,7 @@ import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.Machine;
 import dev.likewise.node.telemetry.Notice;
 import dev.likewise.replication.link.MembershipStatus;
+import dev.likewise.replication.region.Durability;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -49,6 +50,8 @@ final class ClusterChecks {
                     Alert.NODE_DOWN, Alert.CLUSTER_CONFLICT, Alert.BACKUP_FAILED, Alert.BACKUP_OLD)
             .map(Alert::title)
             .collect(Collectors.toUnmodifiableSet());
+
+    private static final String ACKS = "acks";
 
     private final ReplicaId self;
     private final MemberTable members;
@@ -99,7 +102,10 @@ final class ClusterChecks {
             issues.replaceAll(issue -> RISKS_TO_ONLY_COPY.contains(issue.alert())
                     ? issue.withImpact(
                             Danger.AT_RISK,
-                            "New likes exist only on the disk of " + self.fullName() + ". " + issue.data())
+                            (acks().isStrict()
+                                            ? "The only copy within reach is on the disk of "
+                                            : "New likes exist only on the disk of ")
+                                    + self.fullName() + ". " + issue.data())
                     : issue);
         }
         issues.sort(HealthCheck.MOST_SEVERE_FIRST);
@@ -235,8 +241,10 @@ final class ClusterChecks {
         boolean served =
                 members.active().stream().anyMatch(member -> member.region().equals(region) && isAlive(member));
         if (!served) {
-            issues.add(Alert.REGION_DOWN.issue(
-                    gone.stream().map(ReplicaId::fullName).toList(), why(gone), checkThenStart(gone), region));
+            HealthIssue issue = Alert.REGION_DOWN.issue(
+                    gone.stream().map(ReplicaId::fullName).toList(), why(gone), checkThenStart(gone), region);
+            boolean isCopied = acks() == Durability.TWO_REGIONS || (acks().isStrict() && gone.size() == 1);
+            issues.add(isCopied ? withCopyElsewhere(issue) : issue);
             return;
         }
         for (ReplicaId member : gone) {
@@ -249,6 +257,31 @@ final class ClusterChecks {
                                     checkThenStart(List.of(member)),
                                     member.fullName()));
         }
+    }
+
+    /** Returns the weakest value of {@code acks} among the nodes that report. */
+    private Durability acks() {
+        return acksOfNodes().min(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    private Stream<Durability> acksOfNodes() {
+        return reports.values().stream()
+                .map(report -> Durability.ofLabel(report.settings().get(ACKS)));
+    }
+
+    /** Adapts the issue of a missing region that cannot acknowledge a write on its own. */
+    private HealthIssue withCopyElsewhere(HealthIssue issue) {
+        long regionsLeft = members.active().stream()
+                .filter(this::isAlive)
+                .map(ReplicaId::region)
+                .distinct()
+                .count();
+        return issue.withImpact(
+                        regionsLeft > 1 ? Danger.UNKNOWN : Danger.AT_RISK,
+                        "With acks " + acks().label() + ", every like that it has acknowledged is also in another"
+                                + " region. Keep its disks nevertheless.")
+                .withAdvice("It accepts no writes while it is cut off, so send its clients to a region that does, if"
+                        + " there is one. If its nodes are running, repair their links. Otherwise start them.");
     }
 
     /** It is more likely that this node is partitioned than that two others have failed at the same time. */
@@ -340,7 +373,13 @@ final class ClusterChecks {
                         .map(each -> each.getKey() + " on " + String.join(", ", each.getValue()))
                         .collect(Collectors.joining(" but "));
                 String advice = name + " is " + found + ". Make it the same on all nodes and gateways.";
-                issues.add(Notice.SETTINGS_DIFFER.issue(self.fullName(), advice, List.of()));
+                HealthIssue issue = Notice.SETTINGS_DIFFER.issue(self.fullName(), advice, List.of());
+                issues.add(
+                        name.equals(ACKS) && acksOfNodes().anyMatch(Durability::isStrict)
+                                ? issue.withImpact(
+                                        Danger.AT_RISK,
+                                        "Some nodes acknowledge likes without the second copy that the others require.")
+                                : issue);
             }
         });
     }

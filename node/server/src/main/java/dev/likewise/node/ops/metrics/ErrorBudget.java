@@ -9,16 +9,23 @@ import java.util.List;
  * the Prometheus rules use the same values.
  *
  * @param label the value of the {@code slo} label
+ * @param strictLatencyLimit replaces {@code latencyLimit} if writes require a second copy, which may be a continent away
  * @param allowedShare the share of requests that may fail, which is also the share that may be slow
  */
 public record ErrorBudget(
-        String label, List<String> routes, List<String> methods, Duration latencyLimit, double allowedShare) {
+        String label,
+        List<String> routes,
+        List<String> methods,
+        Duration latencyLimit,
+        Duration strictLatencyLimit,
+        double allowedShare) {
     public static final List<ErrorBudget> ALL = List.of(
             new ErrorBudget(
                     "taps",
                     List.of("/v1/posts/{post}/likes", "/v1/me/likes"),
                     List.of("POST", "DELETE"),
                     Duration.ofMillis(100),
+                    Duration.ofMillis(500),
                     0.001),
             new ErrorBudget(
                     "reads",
@@ -29,6 +36,7 @@ public record ErrorBudget(
                             "/v1/me/likes",
                             "/v1/posts/{post}/likers"),
                     List.of("GET", "HEAD"),
+                    Duration.ofMillis(50),
                     Duration.ofMillis(50),
                     0.0001));
 

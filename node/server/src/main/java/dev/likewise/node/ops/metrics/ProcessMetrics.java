@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** All metrics of a node or gateway: those of its components, latencies, and JVM statistics. Thread-safe. */
 public final class ProcessMetrics implements Scraper, AutoCloseable {
@@ -42,20 +43,24 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
     private final HttpCounters counters = new HttpCounters();
     private final RequestTimers requests;
     private final Monitored components;
+    private final BooleanSupplier isStrict;
     private final Clock clock;
     private volatile Optional<StepTimers> steps = Optional.empty();
 
-    /** @param components are read on each scrape */
-    public ProcessMetrics(Monitored components, Clock clock) {
+    /**
+     * @param components are read on each scrape
+     * @param isStrict whether writes require a second copy
+     */
+    public ProcessMetrics(Monitored components, BooleanSupplier isStrict, Clock clock) {
         this.components = components;
+        this.isStrict = isStrict;
         this.clock = clock;
-        MultiCollector collector =
-                () -> new MetricSnapshots(collect(components, clock).snapshots());
+        MultiCollector collector = () -> new MetricSnapshots(collect().snapshots());
         registry.getPrometheusRegistry().register(collector);
         // These names violate the Prometheus conventions. processorTime() exports the same values.
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
-        requests = new RequestTimers(registry, counters.sheds());
+        requests = new RequestTimers(registry, counters.sheds(), isStrict);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ClassLoaderMetrics().bindTo(registry);
@@ -80,9 +85,13 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
                 .register(registry);
     }
 
-    private static MetricWriter collect(Monitored components, Clock clock) {
+    private MetricWriter collect() {
         MetricWriter out = new MetricWriter(clock.instant());
         components.writeMetrics(out);
+        out.gauge(
+                        "likewise_acks_strict",
+                        "1 if writes require a second copy, which relaxes their latency objective, else 0.")
+                .is(isStrict.getAsBoolean() ? 1 : 0);
         out.counter(
                         "likewise_logging_dropped_total",
                         "Log entries that were dropped because standard error was blocked or failed, by log.")
@@ -115,7 +124,7 @@ public final class ProcessMetrics implements Scraper, AutoCloseable {
     /** Samples the components' gauges and counters, and the request counts of the error budgets. Accesses the disk. */
     public List<MetricSample> samples() {
         List<MetricSample> samples = new ArrayList<>(requests.budgets());
-        samples.addAll(collect(components, clock).samples());
+        samples.addAll(collect().samples());
         return samples;
     }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -45,11 +46,14 @@ final class RequestTimers implements RequestObserver, Monitored {
             .toArray(Duration[]::new);
 
     private final MeterRegistry registry;
+    private final BooleanSupplier isStrict;
     private final EnumCounters<ShedReason> sheds;
     /** Timers by route, then by the method's index in {@link #METHODS}. Other methods share the last index. */
     private final Map<String, List<Map<HttpResponseStatus, Timer>>> routes = new ConcurrentHashMap<>();
 
-    RequestTimers(MeterRegistry registry, EnumCounters<ShedReason> sheds) {
+    /** @param isStrict whether writes require a second copy */
+    RequestTimers(MeterRegistry registry, EnumCounters<ShedReason> sheds, BooleanSupplier isStrict) {
+        this.isStrict = isStrict;
         this.registry = registry;
         this.sheds = sheds;
     }
@@ -101,7 +105,7 @@ final class RequestTimers implements RequestObserver, Monitored {
                     // A client can make its own rejection arbitrarily slow.
                     good += snapshot.count();
                 } else {
-                    double inTime = within(snapshot, budget.latencyLimit().toMillis());
+                    double inTime = within(snapshot, limitMillis(budget));
                     good += inTime;
                     slow += Math.max(0, snapshot.count() - inTime);
                 }
@@ -117,9 +121,13 @@ final class RequestTimers implements RequestObserver, Monitored {
     public void checkHealth(HealthCheck check) {
         for (ErrorBudget budget : ErrorBudget.ALL) {
             checkBurnRate(check, budget, "failed", Alert.ERROR_BUDGET_FAST, "");
-            String objective = "The objective is " + budget.latencyLimit().toMillis() + " ms.";
+            String objective = "The objective is " + limitMillis(budget) + " ms.";
             checkBurnRate(check, budget, "slow", Alert.LATENCY_HIGH, objective);
         }
+    }
+
+    private long limitMillis(ErrorBudget budget) {
+        return (isStrict.getAsBoolean() ? budget.strictLatencyLimit() : budget.latencyLimit()).toMillis();
     }
 
     private static void checkBurnRate(

@@ -117,6 +117,7 @@ class AlertRulesTest {
                 + String.join("|", budget.methods()) + "\"";
         String good =
                 requests + ",status!~\"[45]..\",le=\"" + budget.latencyLimit().toMillis() / 1_000.0 + "\"}";
+        String goodIfStrict = "le=\"" + budget.strictLatencyLimit().toMillis() / 1_000.0 + "\"}";
         String errors = budget.sampleName().replaceFirst("s$", "_errors");
 
         for (String window : List.of("5m", "30m", "1h", "6h")) {
@@ -125,7 +126,7 @@ class AlertRulesTest {
             JsonNode slow = rules.get("likewise:slow_" + budget.label() + ":increase" + window);
             assertThat(all.get("expr").asText()).contains(requests + "}");
             assertThat(failed.get("expr").asText()).contains(requests + ",status=~\"5..\"}");
-            assertThat(slow.get("expr").asText()).contains(requests + ",status!~\"[45]..\"}", good);
+            assertThat(slow.get("expr").asText()).contains(requests + ",status!~\"[45]..\"}", good, goodIfStrict);
             assertThat(List.of(all, failed, slow))
                     .map(rule -> rule.at("/labels/slo").asText())
                     .containsOnly(budget.label());

@@ -288,6 +288,35 @@ class ChecksTest {
                 .containsExactly("likewise status --admin url", "start eu-1");
     }
 
+    private static HealthReport withAcks(String acks, ReplicaId of, ReplicaId... linked) {
+        return new HealthReport(
+                machine(of), report(of, List.of(), linked).linked(), List.of(), true, Map.of("acks", acks));
+    }
+
+    @Test
+    void unreachableRegionHasNoOnlyCopyIfTwoRegionsAreRequired() {
+        ReplicaId ap = ReplicaId.parse("ap/ap-1/0e");
+        Health health = evaluate(
+                members(US, EU, ap), Map.of(US, withAcks("two-regions", US, EU), EU, withAcks("two-regions", EU, US)));
+
+        assertThat(health.danger()).isEqualTo(Danger.UNKNOWN);
+        assertThat(health.issues().get(0).data()).contains("is also in another region");
+        assertThat(health.issues().get(0).advice()).contains("send its clients to a region that does");
+        assertThat(evaluate(
+                                members(US, US_2, EU),
+                                Map.of(US, withAcks("two-regions", US, US_2), US_2, withAcks("two-regions", US_2, US)))
+                        .danger())
+                .isEqualTo(Danger.AT_RISK);
+    }
+
+    @Test
+    void nodeWithWeakerAcksThanTheOthersPutsDataAtRisk() {
+        Health health =
+                evaluate(members(US, EU), Map.of(US, withAcks("region", US, EU), EU, withAcks("two-regions", EU, US)));
+
+        assertThat(health.danger()).isEqualTo(Danger.AT_RISK);
+    }
+
     @Test
     void dataIsNotCalledSafeWhileOnlyOthersReachAMember() {
         Health health = evaluate(

@@ -15,10 +15,23 @@ class RequestTimersTest {
     private static final String LIKES = "/v1/posts/{post}/likes";
     private static final long MILLI = 1_000_000;
 
+    private static RequestTimers timers(boolean isStrict) {
+        return new RequestTimers(
+                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), new HttpCounters().sheds(), () -> isStrict);
+    }
+
+    @Test
+    void tapThatWaitsForASecondCopyIsNotSlow() {
+        RequestTimers timers = timers(true);
+        timers.responded(LIKES, HttpMethod.POST, OK, 300 * MILLI);
+        timers.responded(LIKES, HttpMethod.POST, OK, 501 * MILLI);
+
+        assertThat(timers.budgets()).extracting(sample -> sample.value()).startsWith(1.0, 1.0, 0.0);
+    }
+
     @Test
     void slowAndFailedRequestsAreCountedSeparatelyAndClientErrorsAreGood() {
-        RequestTimers timers =
-                new RequestTimers(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), new HttpCounters().sheds());
+        RequestTimers timers = timers(false);
         timers.responded(LIKES, HttpMethod.POST, OK, MILLI);
         timers.responded(LIKES, HttpMethod.POST, OK, 70 * MILLI);
         timers.responded(LIKES, HttpMethod.DELETE, NOT_FOUND, 900 * MILLI);

@@ -2,7 +2,7 @@
 import { h } from "./dom.js";
 
 const POINTS = [
-  ["Every region accepts writes.", "A like is stored in the user\u2019s own region, without a leader and without waiting for another continent."],
+  ["Every region accepts writes.", "By default, a like is stored in the user\u2019s own region, without a leader and without waiting for another continent."],
   ["Changes merge in any order.", "Regions send each other small updates in the background, and catch up after an outage."],
   ["Each user counts once.", "If two regions have counted the same user, one of them retracts its count, so the total converges to the exact number."],
 ];

@@ -277,7 +277,8 @@ public final class DevCommand extends BaseCommand {
                                     cluster.nodes(old).get(k).gossip())
                     + " --http 127.0.0.1:" + free.http(k) + " --admin 127.0.0.1:" + free.admin(k)
                     + " --gossip 127.0.0.1:" + free.gossip(k)
-                    + " --features " + settings.getOrDefault("features", "all"));
+                    + " --features " + settings.getOrDefault("features", "all")
+                    + (settings.containsKey("acks") ? " --acks " + settings.get("acks") : ""));
         }
         lines.add(Shell.program() + " cells split --into " + fresh + " --admin "
                 + cluster.nodes(old).get(0).admin()

@@ -123,7 +123,8 @@ final class NodeInstance implements AutoCloseable {
         PeerLinks links = replicator.links();
         cell = new LocalCell(settings.node().cell(), config.placement(), engine, links, supervisor);
         DroppedWrites dropped = new DroppedWrites(files, engine, WithheldWrites::lastWriteLine, writeRecovery::start);
-        split = new LocalSplit(cell, links, writeRecovery::isPending, dropped, supervisor);
+        split = new LocalSplit(
+                cell, links, replicator.siblings().acks(), writeRecovery::isPending, dropped, supervisor);
 
         metrics = new ProcessMetrics(monitored, replicator.siblings().acks()::isStrict, Clock.systemUTC());
         health = new HealthMonitor(config, engine, links, monitored, metrics::samples, Clock.systemUTC(), supervisor);

@@ -9,6 +9,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.link.CellReport;
 import dev.likewise.replication.link.Gossip;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
@@ -77,6 +78,18 @@ public final class Split {
         if (mayBegin(into)) {
             change(now, state().map().propose(into, state().held().middle(), urls));
         }
+    }
+
+    /** Rejects a split after which the users of the new cell could not write. */
+    public void requireSecondCopy(String into, Durability acks) {
+        MemberTable members = gossip.members();
+        long nodes = members.active().stream()
+                .filter(member -> members.get(member).cell().equals(into))
+                .count();
+        require(
+                !acks.isStrict() || nodes != 1 || state().isSplitting(),
+                "cell " + into + " could not accept writes, because acks is " + acks.label() + " and it has only one"
+                        + " node; start another one with --cell " + into);
     }
 
     /** Asks all members to abort the split, which succeeds unless one of them has already cut over. Idempotent. */

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Delays the responses of one shard until other nodes have the writes on disk.
@@ -22,7 +24,8 @@ import java.util.TreeMap;
  *
  * <p>With a {@linkplain Durability#isStrict strict} level, a response also waits for the second copy, and fails at the
  * timeout. A write that has changed nothing, such as a replay, vouches for the register that it has found. It therefore
- * also waits for a copy of the log that carried that register.
+ * also waits for a copy of the log that carried that register. One that {@linkplain
+ * dev.likewise.replication.replica.Input.LocalWrite#awaitsAllWrites awaits all writes} waits for every log of every shard.
  *
  * <p>Source: the in-sync replicas of Apache Kafka, and its {@code min.insync.replicas}. Here each node keeps its own set
  * and no controller is needed, because no leader is elected from the set.
@@ -44,18 +47,34 @@ final class Acks {
         /** Fails writes whose second copy has not been confirmed. */
         void fail(List<WriteReply> replies);
 
+        /** Calls {@link #holdForAllLogs} on all shards. */
+        void holdInAllShards(Responses responses, long ticks);
+
         /** Asks the peers how much they have of another replica's log, which they report only once per heartbeat. */
         void requestAcks(ReplicaId origin);
+    }
+
+    /** Responses that are sent when all their waits have ended, or fail with the first wait that does. */
+    static final class Responses {
+        private final List<WriteReply> replies;
+        private int waits;
+        private boolean failed;
+
+        Responses(List<WriteReply> replies) {
+            this.replies = replies;
+        }
     }
 
     /** The end of the local log after a step, and the time at which that step became durable. */
     private record End(long chain, long ticks) {}
 
     /**
+     * One wait.
+     *
      * @param seq the end of the local log
-     * @param originSeq the end of the log that carried the registers of the replies
+     * @param originSeq the end of the log that carried the registers of the responses
      */
-    private record Held(long seq, long originSeq, long ticks, List<WriteReply> replies) {}
+    private record Held(long seq, long originSeq, long ticks, Responses responses) {}
 
     private final ReplicaId self;
     private final Durability required;
@@ -96,7 +115,7 @@ final class Acks {
         if (required.isStrict()) {
             holdByOrigin(replies, view, ticks);
         } else {
-            enqueue(self, replies, view, ticks);
+            enqueue(self, new Responses(replies), view, ticks);
         }
         release(ticks);
     }
@@ -108,6 +127,8 @@ final class Acks {
             if (result.kind().isRejection() || reply.write().recovered().isPresent()) {
                 // Neither is an acknowledgment, and a recovery must be able to finish on the last node of a cluster.
                 owner.respond(List.of(reply), Durability.NODE);
+            } else if (reply.write().awaitsAllWrites()) {
+                owner.holdInAllShards(new Responses(List.of(reply)), ticks);
             } else {
                 ReplicaId origin = result.register().isNever()
                         ? self
@@ -115,18 +136,25 @@ final class Acks {
                 byOrigin.computeIfAbsent(origin, first -> new ArrayList<>()).add(reply);
             }
         }
-        byOrigin.forEach((origin, group) -> {
-            enqueue(origin, group, view, ticks);
-            requestedAt.remove(origin);
-        });
+        byOrigin.forEach((origin, group) -> enqueue(origin, new Responses(group), view, ticks));
     }
 
-    private void enqueue(ReplicaId origin, List<WriteReply> replies, ShardView view, long ticks) {
+    /** Adds a wait for each log of this shard. Call {@link #release} only once all shards have added theirs. */
+    void holdForAllLogs(Responses responses, ShardView view, long ticks) {
+        Set<ReplicaId> origins = new TreeSet<>(
+                VersionVector.merge(view.applied(), view.unapplied()).asMap().keySet());
+        origins.add(self);
+        origins.forEach(origin -> enqueue(origin, responses, view, ticks));
+    }
+
+    private void enqueue(ReplicaId origin, Responses responses, ShardView view, long ticks) {
+        responses.waits++;
+        requestedAt.remove(origin);
         // During a snapshot merge, registers are ahead of the applied vector.
         long originSeq = Math.max(
                 view.applied().seq(origin), view.pending() ? view.unapplied().seq(origin) : 0);
         held.computeIfAbsent(origin, first -> new ArrayDeque<>())
-                .addLast(new Held(view.applied().seq(self), originSeq, ticks, replies));
+                .addLast(new Held(view.applied().seq(self), originSeq, ticks, responses));
     }
 
     /**
@@ -188,11 +216,18 @@ final class Acks {
                 return;
             }
             queue.removeFirst();
-            if (reached == required || !required.isStrict()) {
-                owner.respond(first.replies(), reached);
-            } else {
-                owner.fail(first.replies());
+            if (reached != required && required.isStrict()) {
+                fail(first.responses());
+            } else if (--first.responses().waits == 0) {
+                owner.respond(first.responses().replies, reached);
             }
+        }
+    }
+
+    private void fail(Responses responses) {
+        if (!responses.failed) {
+            responses.failed = true;
+            owner.fail(responses.replies);
         }
     }
 
@@ -235,7 +270,7 @@ final class Acks {
     void abandon() {
         for (ArrayDeque<Held> queue : held.values()) {
             while (!queue.isEmpty()) {
-                owner.fail(queue.removeFirst().replies());
+                fail(queue.removeFirst().responses());
             }
         }
     }

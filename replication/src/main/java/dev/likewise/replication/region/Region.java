@@ -253,6 +253,12 @@ public final class Region {
         }
 
         @Override
+        public void holdInAllShards(Acks.Responses responses, long ticks) {
+            host.views().forEach(view -> shards.get(view.shard()).holdForAllLogs(responses, view, ticks));
+            shards.forEach(acks -> acks.release(ticks));
+        }
+
+        @Override
         public void requestAcks(ReplicaId origin) {
             Frame request = Frames.of(shard, new Message.Deltas(origin, 1, List.of()));
             copyHolders.values().forEach(link -> link.accept(request));
@@ -333,7 +339,7 @@ public final class Region {
             acks.hold(outcome.replies(), outcome.view(), now.ticks());
         }
         if (stopped) {
-            acks.abandon();
+            shards.forEach(Acks::abandon);
         }
     }
 

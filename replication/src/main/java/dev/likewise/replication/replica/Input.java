@@ -221,6 +221,14 @@ public sealed interface Input {
             return true;
         }
 
+        /**
+         * Whether the response also vouches for all writes that the node has, in any shard. That matters only if writes
+         * require a second copy, and only for a request that omits a write because it has found it in place.
+         */
+        public boolean awaitsAllWrites() {
+            return false;
+        }
+
         /** Returns the idempotency record to store. Called during the step, unless the replica rejects the write. */
         public Optional<IdempotencyRecord> idempotencyRecord(StepOutcome.WriteResult result) {
             return Optional.empty();

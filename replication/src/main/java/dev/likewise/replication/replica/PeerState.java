@@ -29,6 +29,7 @@ final class PeerState {
     private PeerView view = PeerView.NOTHING;
     private VersionVector acked = VersionVector.EMPTY;
     private SendWindow own;
+    private long committedAt;
     private long trimmedSentAt;
     private boolean trimmedSent;
 
@@ -68,9 +69,19 @@ final class PeerState {
         return view;
     }
 
-    void report(PeerView reported, long ticks) {
-        view = reported;
+    /**
+     * Even an idle peer advances its watermark, unless its store has failed. It drops deltas then, and writes that require
+     * a second copy must not wait for a long backoff once it has recovered.
+     */
+    void report(PeerView reported, long resendMillis, long ticks) {
         ack(reported.applied(), ticks);
+        if (!reported.includedUntil().equals(view.includedUntil())) {
+            if (ticks - committedAt >= resendMillis) {
+                own.endBackoff();
+            }
+            committedAt = ticks;
+        }
+        view = reported;
     }
 
     /** What the peer has durably applied, according to its reports and acknowledgments. */

@@ -154,7 +154,7 @@ final class Peers {
 
     void report(StepState step, ReplicaId id, PeerView view) {
         PeerState peer = of(id);
-        peer.report(view, step.now.ticks());
+        peer.report(view, settings.resendMillis(), step.now.ticks());
         watermarks.report(step, id, view);
         lane.peerResponded(peer);
     }

@@ -84,10 +84,22 @@ final class SendWindow {
     void resendIfStuck(long resendMillis, long ticks) {
         if (!inFlight.isEmpty() && ticks - progressedAt >= resendMillis << backoff) {
             backoff = Math.min(backoff + 1, BACKOFF_MAX);
-            inFlight.clear();
-            inFlightBytes = 0;
-            sent = acked;
+            rewind();
         }
+    }
+
+    /** Retransmits at once if an earlier retransmission has had no effect. */
+    void endBackoff() {
+        if (backoff > 0) {
+            backoff = 0;
+            rewind();
+        }
+    }
+
+    private void rewind() {
+        inFlight.clear();
+        inFlightBytes = 0;
+        sent = acked;
     }
 
     /**

@@ -109,6 +109,28 @@ class PeerStateTest {
         assertThat(peer.own().sent()).isEqualTo(5);
     }
 
+    /** A peer whose store has failed keeps its link, but drops deltas and stops advancing its watermark. */
+    @Test
+    void peerThatCommitsAgainIsSentItsDeltasWithoutWaitingForTheBackoff() {
+        peer.own().sent(delta(1, 10), 0);
+        peer.own().resendIfStuck(RESEND_MILLIS, RESEND_MILLIS);
+        peer.own().sent(delta(1, 10), RESEND_MILLIS);
+        peer.report(peer.view(), RESEND_MILLIS, RESEND_MILLIS + 1);
+        assertThat(peer.own().sent()).isEqualTo(1);
+
+        peer.report(committedAt(1), RESEND_MILLIS, RESEND_MILLIS + 2);
+        assertThat(peer.own().sent()).isZero();
+
+        // A peer that keeps committing is only slow.
+        peer.own().sent(delta(1, 10), RESEND_MILLIS + 2);
+        peer.report(committedAt(2), RESEND_MILLIS, RESEND_MILLIS + 3);
+        assertThat(peer.own().sent()).isEqualTo(1);
+    }
+
+    private static PeerView committedAt(long micros) {
+        return new PeerView(VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ofMicros(micros));
+    }
+
     @Test
     void newLinkResumesAtTheReportedPosition() {
         peer.own().sent(delta(1, 10), 0);

@@ -34,6 +34,9 @@ final class Attempt extends Input.LocalWrite {
     /** The time that the request spent in the region before it reached this node. */
     final long forwardedMicros;
 
+    /** Set before the attempt is submitted. */
+    boolean awaitsAllWrites;
+
     private final Fence fence;
     private final HybridTimestamp predecessor;
     private final Consumer<Attempt> done;
@@ -96,6 +99,11 @@ final class Attempt extends Input.LocalWrite {
     /** Replays the outcome of an idempotency record. The attempt then writes nothing and only waits for durability. */
     void replay(IdempotencyRecord found) {
         replayed = found;
+    }
+
+    @Override
+    public boolean awaitsAllWrites() {
+        return awaitsAllWrites;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.likewise.replication.store.Commit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The promise of the strict values of {@code acks}: destroying any one node, or any one region, loses no acknowledged
@@ -23,6 +24,11 @@ final class CopyInvariants {
 
     /** For each key, the newest tombstone that has been purged. All members had it then, and later ones never get it. */
     private final Map<RegisterKey, LwwRegister> purged = new HashMap<>();
+
+    /** For each process, the registers that it has written and made visible. */
+    private final Map<SimProcess, Map<RegisterKey, LwwRegister>> published = new HashMap<>();
+
+    private final Map<Attempt, Map<RegisterKey, LwwRegister>> vouchedFor = new HashMap<>();
 
     CopyInvariants(World world) {
         this.world = world;
@@ -50,26 +56,45 @@ final class CopyInvariants {
         }
     }
 
-    void responded(SimNode node, Attempt attempt) {
-        LwwRegister register = attempt.result().register();
-        RegisterKey key = attempt.key();
-        if (!acks().isStrict() || attempt.result().kind().isRejection() || includes(purged, key, register)) {
-            return;
+    void released(SimProcess process, StepOutcome outcome) {
+        if (acks().isStrict()) {
+            Map<RegisterKey, LwwRegister> registers = published.computeIfAbsent(process, first -> new HashMap<>());
+            outcome.commit()
+                    .map(Commit::registers)
+                    .orElse(List.of())
+                    .forEach(write -> registers.put(write.key(), write.after().register()));
         }
+    }
+
+    /** Notes that the response to an attempt vouches for all that its process has published so far. */
+    void vouchesForAll(SimProcess process, Attempt attempt) {
+        vouchedFor.put(attempt, new TreeMap<>(published.getOrDefault(process, Map.of())));
+    }
+
+    void responded(SimNode node, Attempt attempt) {
+        if (acks().isStrict() && !attempt.result().kind().isRejection()) {
+            requireCopies(node, attempt, attempt.key(), attempt.result().register());
+            vouchedFor
+                    .getOrDefault(attempt, Map.of())
+                    .forEach((key, register) -> requireCopies(node, attempt, key, register));
+            world.counters.increment(Counters.Counter.COPIES_CONFIRMED);
+        }
+    }
+
+    private void requireCopies(SimNode node, Attempt attempt, RegisterKey key, LwwRegister register) {
         boolean byRegion = acks() == Durability.TWO_REGIONS;
         long copies = synced.keySet().stream()
                 .filter(holder -> includes(synced.get(holder), key, register))
                 .map(holder -> byRegion ? holder.id.region() : "node " + holder.index)
                 .distinct()
                 .count();
-        if (copies < 2) {
+        if (copies < 2 && !includes(purged, key, register)) {
             throw new InvariantViolation(
                     "an acknowledged write survives the loss of any one " + (byRegion ? "region" : "node"),
                     node,
                     world.shardOf(key),
-                    attempt.toString());
+                    EventTrace.key(key) + " " + EventTrace.register(register) + ", in the response to " + attempt);
         }
-        world.counters.increment(Counters.Counter.COPIES_CONFIRMED);
     }
 
     private static boolean includes(Map<RegisterKey, LwwRegister> registers, RegisterKey key, LwwRegister wanted) {

@@ -258,6 +258,11 @@ interface Mutation {
         return correct;
     }
 
+    /** Whether a write that vouches for all that its node has also waits for that. */
+    default boolean awaitsAllWrites() {
+        return true;
+    }
+
     default boolean readsIdempotencyRecords() {
         return true;
     }

@@ -93,6 +93,12 @@ enum RegionMutation implements Mutation {
             simRegion.region.durable(now, DriverMutation.withSends(durable, send -> true, replies));
         }
     },
+    OMITTED_WRITES_NOT_AWAITED(Detector.seeds(200)) {
+        @Override
+        public boolean awaitsAllWrites() {
+            return false;
+        }
+    },
     NO_ACKS_TIMEOUT(Detector.seeds()) {
         @Override
         public Region.Settings regionSettings(Region.Settings correct) {

@@ -36,6 +36,9 @@ final class SimRegion implements Region.Host {
     /** The tick interval while a request is waiting, as in production. */
     static final long WAIT_TICK_MILLIS = 10;
 
+    /** One in this many requests stands for one that has omitted writes, such as a repeated import. */
+    private static final int AWAITS_ALL_ONE_IN = 7;
+
     final Region region;
     private final World world;
     private final SimProcess process;
@@ -283,6 +286,10 @@ final class SimRegion implements Region.Host {
                 .flatMap(wanted -> node.idempotencyRecords.find(wanted, views()))
                 .ifPresent(attempt::replay);
         world.regionInvariants.submitted(process, attempt);
+        if (attempt.request.number % AWAITS_ALL_ONE_IN == AWAITS_ALL_ONE_IN - 1) {
+            world.copyInvariants.vouchesForAll(process, attempt);
+            attempt.awaitsAllWrites = world.mutation.awaitsAllWrites();
+        }
         process.deliver(attempt);
     }
 

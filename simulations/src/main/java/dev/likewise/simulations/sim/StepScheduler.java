@@ -309,6 +309,7 @@ final class StepScheduler implements Effects {
         if (process.isAlive()) {
             world.checker.released(process.node, outcome);
             world.regionInvariants.released(process, outcome);
+            world.copyInvariants.released(process, outcome);
             published.add(outcome);
             outcome.faults().forEach(process::handleFault);
             process.publish(outcome.view());

@@ -27,6 +27,7 @@ public final class PendingWrite extends Input.LocalWrite {
     private final TapRequest request;
     private final boolean portable;
     private boolean barrier;
+    private boolean awaitsAllWrites;
     private Function<WriteResult, Optional<IdempotencyRecord>> idempotencyRecord;
     private RequestContext context = RequestContext.NONE;
 
@@ -85,6 +86,12 @@ public final class PendingWrite extends Input.LocalWrite {
     /** Makes this write change no register. It completes once the register that it finds is as durable as a new one would be. */
     public PendingWrite asBarrier() {
         barrier = true;
+        return this;
+    }
+
+    /** See {@link #awaitsAllWrites}. */
+    public PendingWrite afterAllWrites() {
+        awaitsAllWrites = true;
         return this;
     }
 
@@ -181,6 +188,11 @@ public final class PendingWrite extends Input.LocalWrite {
     @Override
     public Fence fence() {
         return request.fence();
+    }
+
+    @Override
+    public boolean awaitsAllWrites() {
+        return awaitsAllWrites;
     }
 
     @Override

@@ -17,9 +17,6 @@ import java.util.SortedMap;
 
 /** The parsed and validated configuration of a node; see {@code docs/reference/configuration.md}. Immutable. */
 public final class NodeConfig {
-    /** Long enough to bypass a hung bridgehead after {@code relay-grace}, and shorter than an attempt of the Java client. */
-    private static final long STRICT_ACKS_TIMEOUT_MILLIS = 2_500;
-
     /** All settings of a node, by name. */
     static final Map<String, SettingItem> ITEMS = SettingItem.byName(Settings.class);
 
@@ -179,13 +176,6 @@ public final class NodeConfig {
     public Region.Settings siblings() {
         ReplicationSettings links = settings.replication();
         return new Region.Settings(
-                links.acks(),
-                links.acksTimeoutMillis()
-                        .orElse(
-                                links.acks().isStrict()
-                                        ? STRICT_ACKS_TIMEOUT_MILLIS
-                                        : Region.Settings.STANDARD.acksTimeoutMillis()),
-                links.forwardTimeoutMillis(),
-                links.heartbeatMillis());
+                links.acks(), links.acksTimeoutOrDefault(), links.forwardTimeoutMillis(), links.heartbeatMillis());
     }
 }

@@ -8,6 +8,7 @@ import dev.likewise.common.HostPort;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.replication.region.Durability;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
@@ -368,6 +369,14 @@ public record Settings(
         private static final long TRIM_MILLIS = 10_000;
         private static final long MICROS = 1_000;
 
+        /** Shorter than an attempt of the Java client, which therefore sees the node's own error. */
+        private static final long STRICT_ACKS_TIMEOUT_MILLIS = 2_500;
+
+        long acksTimeoutOrDefault() {
+            return acksTimeoutMillis.orElse(
+                    acks.isStrict() ? STRICT_ACKS_TIMEOUT_MILLIS : Region.Settings.STANDARD.acksTimeoutMillis());
+        }
+
         /** Returns the settings of one shard's replica. The retention sizes are split evenly among the shards. */
         ReplicaSettings replica(int shards) {
             ReplicaSettings standard = ReplicaSettings.STANDARD;
@@ -376,7 +385,8 @@ public record Settings(
                     maxClockDriftMillis * MICROS,
                     windowBytes,
                     Math.min(windowBytes, PULL_BYTES),
-                    relayGraceMillis,
+                    // A hung bridgehead must be bypassed before the writes that wait for it fail.
+                    acks.isStrict() ? Math.min(relayGraceMillis, acksTimeoutOrDefault() / 2) : relayGraceMillis,
                     standard.resendMillis(),
                     standard.deltaBytes(),
                     new RetentionSettings(

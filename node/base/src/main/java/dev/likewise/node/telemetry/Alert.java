@@ -405,7 +405,7 @@ public enum Alert {
                 detail,
                 SAFE,
                 "No acknowledged like is lost. New writes go to a sibling or are rejected.",
-                "Start the peer that is to hold the second copy, or repair its disk or link. Writes then resume"
+                "Start the peer that is to hold the second copy, or repair its disk or link. If it is only slow, raise acks-timeout. Writes then resume"
                         + " automatically. To accept them without that copy, restart this node with acks=region until then.",
                 steps,
                 "writes-do-not-get-their-second-copy");

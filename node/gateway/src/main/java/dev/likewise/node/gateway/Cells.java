@@ -7,6 +7,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.api.WriteErrors;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
@@ -165,11 +166,20 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
         return selectNode(cell.name(), defaultRoutingKey, false, false, List.of());
     }
 
-    /** Returns whether any node has reported a strict value of {@code acks}. */
+    /** Returns whether any linked node has a strict value of {@code acks}. */
     public boolean requiresSecondCopy() {
-        return links.all().stream()
-                .map(link -> link.nodeState().status().getSharedSettingsOrDefault("acks", ""))
-                .anyMatch(acks -> Durability.ofLabel(acks).isStrict());
+        return urlsByAcks().keySet().stream().anyMatch(Durability::isStrict);
+    }
+
+    /** Returns each value of {@code acks} among the linked nodes, with the URL of one node that has it. */
+    SortedMap<Durability, String> urlsByAcks() {
+        SortedMap<Durability, String> urls = new TreeMap<>();
+        for (CellLink link : links.all()) {
+            if (link.isUp()) {
+                urls.putIfAbsent(Durability.of(link.nodeState().status().getAcks()), link.url());
+            }
+        }
+        return urls;
     }
 
     /** Returns whether any node in the {@link KeyRegion} of a cell is serving. */
@@ -358,13 +368,24 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             }
             if (dependsOnKey
                     && !CellResponses.is(rejection, ErrorCode.MISDIRECTED)
+                    && !CellResponses.is(rejection, ErrorCode.OUTCOME_UNKNOWN)
                     && selectNode(cell.name(), user, true, false, tried) != null) {
                 return KeyRegion.unavailable(cell.name());
             }
             boolean isMoreSpecific = kind != Kind.READ
                     || CellResponses.is(rejection, ErrorCode.MISDIRECTED)
                     || CellResponses.is(rejection, ErrorCode.EVENTS_GONE);
-            return rejection != null && isMoreSpecific ? rejection : CellResponses.noNode(kind != Kind.READ, cell);
+            if (rejection != null && isMoreSpecific) {
+                return rejection;
+            }
+            return links.all().stream()
+                    .filter(link -> kind != Kind.READ && link.cell().equals(cell.name()) && link.serves(false))
+                    .map(link -> link.nodeState().status().getNotReady())
+                    .filter(reason -> !reason.isEmpty())
+                    .findFirst()
+                    .map(reason ->
+                            WriteErrors.notWritable("no node of cell " + cell.name() + " is available: " + reason))
+                    .orElseGet(() -> CellResponses.noNode(kind != Kind.READ, cell));
         }
     }
 

@@ -18,6 +18,7 @@ import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CellNodeStatus;
+import dev.likewise.replication.region.Durability;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -167,6 +169,13 @@ final class GatewayView implements ServerView {
     /** Lists the nodes that do not have the data of their cell, and the shared settings in which a node differs. */
     private List<String> settingMismatches() {
         List<String> mismatches = new ArrayList<>();
+        // Only gateways see the nodes of several cells.
+        Map<Durability, String> acks = cells.urlsByAcks();
+        if (acks.size() > 1) {
+            mismatches.add(acks.entrySet().stream()
+                    .map(each -> each.getKey().label() + " at " + each.getValue())
+                    .collect(Collectors.joining(" but ", "acks is ", "")));
+        }
         for (CellLink link : cells.links().all()) {
             identityIssue(link).ifPresent(issue -> mismatches.add(link.url() + ": " + issue));
             if (link.isUp()) {

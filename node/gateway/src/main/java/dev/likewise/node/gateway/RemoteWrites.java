@@ -320,6 +320,7 @@ public final class RemoteWrites implements Writes {
         WriteCall.Builder write = WriteCall.newBuilder()
                 .setKey(CellFrames.bytes(pending.key()))
                 .setBarrier(!pending.writes())
+                .setAwaitsAllWrites(pending.awaitsAllWrites())
                 .setRecorded(pending.hasIdempotencyRecord());
         pending.backdated()
                 .ifPresent(backdated -> write.setDate(backdated.date().packed()));

@@ -29,15 +29,17 @@ public final class RegisterWriter {
      *
      * @param change computes the new register; if empty, the register simply becomes present or absent
      * @param idempotencyRecord stored atomically with the register
+     * @param awaitsAllWrites see {@link PendingWrite#awaitsAllWrites}
      */
     public record RegisterUpdate(
             RegisterKey key,
             boolean present,
             Optional<RegisterMutator> change,
-            Optional<IdempotencyRecord> idempotencyRecord) {
+            Optional<IdempotencyRecord> idempotencyRecord,
+            boolean awaitsAllWrites) {
         /** Returns an update that makes a register present or absent. */
         public static RegisterUpdate set(RegisterKey key, boolean present) {
-            return new RegisterUpdate(key, present, Optional.empty(), Optional.empty());
+            return new RegisterUpdate(key, present, Optional.empty(), Optional.empty(), false);
         }
 
         /** Returns an update that makes a register present with the given body. */
@@ -47,19 +49,25 @@ public final class RegisterWriter {
 
         /** Returns an update that the shard's writer computes from the old register. */
         public static RegisterUpdate change(RegisterKey key, RegisterMutator change) {
-            return new RegisterUpdate(key, true, Optional.of(change), Optional.empty());
+            return new RegisterUpdate(key, true, Optional.of(change), Optional.empty(), false);
         }
 
         /** Returns this update with an idempotency record, if one is given. */
         public RegisterUpdate with(Optional<IdempotencyRecord> other) {
-            return new RegisterUpdate(key, present, change, other);
+            return new RegisterUpdate(key, present, change, other, awaitsAllWrites);
+        }
+
+        /** Returns this update with {@link #awaitsAllWrites} set. */
+        public RegisterUpdate afterAllWrites() {
+            return new RegisterUpdate(key, present, change, idempotencyRecord, true);
         }
 
         /** Returns the write that applies this update. */
         public PendingWrite toWrite(Age age) {
-            return change.map(mutator -> PendingWrite.of(key, mutator, age))
+            PendingWrite write = change.map(mutator -> PendingWrite.of(key, mutator, age))
                     .orElseGet(() -> PendingWrite.of(TapRequest.plain(key, present, age)))
                     .withIdempotencyRecord(result -> idempotencyRecord);
+            return awaitsAllWrites ? write.afterAllWrites() : write;
         }
     }
 

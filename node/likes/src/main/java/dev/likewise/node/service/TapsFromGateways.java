@@ -52,6 +52,9 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
                     Body.NONE));
         }
         PendingWrite write = call.getBarrier() ? PendingWrite.of(tap).asBarrier() : PendingWrite.of(tap);
+        if (call.getAwaitsAllWrites()) {
+            write.afterAllWrites();
+        }
         return call.getRecorded() ? write.withIdempotencyRecord(result -> taps.idempotencyRecord(tap, result)) : write;
     }
 

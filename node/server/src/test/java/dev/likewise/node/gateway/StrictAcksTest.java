@@ -56,6 +56,7 @@ class StrictAcksTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Node> nodes = new ArrayList<>();
     private final String commentId = CommentIds.generate(Instant.now());
+    private Map<String, String> more = Map.of();
     private TestCells cells;
     private TestCluster cluster;
     private Node us;
@@ -80,6 +81,7 @@ class StrictAcksTest {
                 .with("relation", "follows")
                 .with("redis", "127.0.0.1:0")
                 .with("acks", acks)
+                .with(more)
                 .with("acks-timeout", timeout);
     }
 
@@ -168,8 +170,12 @@ class StrictAcksTest {
     }
 
     private Map<String, CompletableFuture<String>> sendAll() {
+        return send(writes());
+    }
+
+    private Map<String, CompletableFuture<String>> send(Map<String, Supplier<String>> writes) {
         Map<String, CompletableFuture<String>> sent = new LinkedHashMap<>();
-        writes().forEach((name, write) -> sent.put(name, CompletableFuture.supplyAsync(write, threads)));
+        writes.forEach((name, write) -> sent.put(name, CompletableFuture.supplyAsync(write, threads)));
         return sent;
     }
 
@@ -284,6 +290,82 @@ class StrictAcksTest {
         assertThat(call(user, "DELETE", LIKES, "")).contains("outcome-unknown", "has confirmed the write in time");
         assertThat(us.view().shards())
                 .allMatch(shard -> shard.applied().seq(us.view().self()) == 0);
+    }
+
+    /** Such a retry finds nothing left to write, so it cannot know which registers the first attempt has changed. */
+    @Test
+    void retriedAdoptionAndDeletionWaitForAllThatTheSiblingHasWritten() throws IOException {
+        more = Map.of(
+                "auth",
+                "none,visitor",
+                "visitor-key-file",
+                Files.writeString(dir.resolve("key"), "k".repeat(32)).toString());
+        start("two-regions", "1min", "us-1", "us-2", "eu-1");
+        Client anonymous = new Client(http, "");
+        String token =
+                anonymous.json("POST", "/v1/visitors", "{}").required("token").textValue();
+        anonymous.ok("POST", LIKES, "", "Authorization", "Bearer " + token);
+        String comment = "/v1/posts/p/comments/"
+                + new Client(http, "ann")
+                        .json("POST", "/v1/posts/p/comments", "{\"text\":\"hi\"}")
+                        .required("id")
+                        .textValue();
+        Map<String, Supplier<String>> requests = Map.of(
+                "adoption", () -> call("ann", "POST", "/v1/me/adopt", "{\"visitor_token\":\"" + token + "\"}"),
+                "deletion", () -> call("ann", "DELETE", comment, ""));
+        requests.forEach((name, request) -> assertThat(request.get()).as(name).isEqualTo(OK));
+        Node sibling = nodes.get(1);
+        cluster.awaitConverged();
+        partition();
+        TestCluster.tap(us, "q", "bob", true);
+        await().until(() -> TestCluster.count(sibling, "q") == 1);
+        http = sibling.httpAddress();
+
+        Map<String, CompletableFuture<String>> retries = send(requests);
+
+        assertUnanswered(retries);
+        heal();
+        retries.forEach((name, retry) -> assertThat(retry.join()).as(name).isEqualTo(OK));
+    }
+
+    @Test
+    void splitRequiresASecondNodeInTheNewCell() {
+        start("two-nodes", "30s", "us-1", "us-2");
+        useGateway();
+        Node fresh = cluster.start(config("us-3", "two-nodes", "30s").with("cell", "b"));
+        String split = "{\"into\":\"b\",\"urls\":[\"" + TestCells.adminUrl(fresh) + "\"]}";
+        await().until(() -> fresh.view().notReadable().isEmpty());
+
+        eventually(() -> assertThat(new Client(us.adminAddress(), "")
+                        .call("POST", "/v1/admin/cells:split", split)
+                        .body())
+                .contains("cell b could not accept writes"));
+    }
+
+    @Test
+    void gatewayNamesTheMissingCopyAndACellWithAnotherValue() {
+        start("two-regions", "30s", "us-1", "eu-1");
+        Gateway gateway = cells.gateway(cells.config("us")
+                .with("relation", "follows")
+                .with(
+                        "cell-url",
+                        "a=" + TestCells.adminUrl(us),
+                        "b="
+                                + TestCells.adminUrl(cells.cell("b", config -> config.with("relation", "follows"), "us")
+                                        .get("us"))));
+        assertThat(gateway.status().settingMismatches())
+                .singleElement()
+                .asString()
+                .contains("acks is region at", "two-regions at");
+        assertThat(new Client(gateway.adminAddress(), "")
+                        .ok("GET", "/metrics", "")
+                        .body())
+                .contains("likewise_acks_strict 1");
+
+        cluster.stop("eu");
+
+        eventually(() -> assertThat(gateway.client().cells().links().all()).anyMatch(link -> !link.serves(true)));
+        assertThat(Client.of(gateway, "a", 0).call("POST", LIKES, "").body()).contains("acks is two-regions");
     }
 
     @Test

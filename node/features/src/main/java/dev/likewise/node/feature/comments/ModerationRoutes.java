@@ -268,22 +268,24 @@ final class ModerationRoutes {
             Consumer<WriteResult> onDurable) {
         CommentStatus status = verdict.status();
         List<RegisterUpdate> cleanup = new CommentWrites(discussion).afterVerdict(row, status, reviewed);
-        shared.writer()
-                .write(request, responder, List.of(RegisterUpdate.change(row.key(), verdict.change())), result -> {
-                    Comment stored = after(row, result).comment();
-                    verdict.requireApplicableTo(stored);
-                    if (stored.status() != status || stored.locked() != verdict.locked()) {
-                        CommentRequests.requireChanged(row, result);
-                    }
-                    if (result.kind() != WriteResult.Kind.SUPERSEDED) {
-                        events.count(status == CommentStatus.DELETED ? CommentEvent.DELETED : CommentEvent.MODERATED);
-                    }
-                    if (cleanup.isEmpty()) {
-                        onDurable.accept(result);
-                    } else {
-                        shared.writer().writeNow(request, responder, cleanup, cleaned -> onDurable.accept(result));
-                    }
-                });
+        // The cleanup omits what an earlier attempt has written, possibly without its second copy.
+        RegisterUpdate write =
+                RegisterUpdate.change(row.key(), verdict.change()).afterAllWrites();
+        shared.writer().write(request, responder, List.of(write), result -> {
+            Comment stored = after(row, result).comment();
+            verdict.requireApplicableTo(stored);
+            if (stored.status() != status || stored.locked() != verdict.locked()) {
+                CommentRequests.requireChanged(row, result);
+            }
+            if (result.kind() != WriteResult.Kind.SUPERSEDED) {
+                events.count(status == CommentStatus.DELETED ? CommentEvent.DELETED : CommentEvent.MODERATED);
+            }
+            if (cleanup.isEmpty()) {
+                onDurable.accept(result);
+            } else {
+                shared.writer().writeNow(request, responder, cleanup, cleaned -> onDurable.accept(result));
+            }
+        });
     }
 
     /** {@code POST /v1/posts/{post}/comments/{id}/reports}. */

@@ -268,15 +268,15 @@ public final class Importer {
     }
 
     /**
-     * Waits until the registers of the other lines are as durable as a write would be, because an earlier attempt may
-     * have left them without a second copy. Throws like {@link #write}.
+     * Waits until the registers of the other lines have their second copy, which an earlier attempt may have missed. Throws like {@link #write}.
      */
     void confirmSkipped(Writes writes) throws InterruptedException {
         BackdatedWrites.submit(
                 writes,
                 plans.stream()
                         .filter(plan -> !plan.needsWrite)
-                        .map(plan -> PendingWrite.of(plan.write).asBarrier())
+                        .limit(1)
+                        .map(plan -> PendingWrite.of(plan.write).asBarrier().afterAllWrites())
                         .toList());
     }
 

@@ -297,7 +297,7 @@ final class AdoptRoute implements Route {
             more &= !moves.isEmpty();
             List<PendingWrite> claims = claim.filter(key -> isClaimed || !moves.isEmpty()).stream()
                     .map(key -> PendingWrite.of(TapRequest.plain(key, true, TapRequest.Age.now())))
-                    .map(write -> isClaimed ? write.asBarrier() : write)
+                    .map(write -> isClaimed ? write.asBarrier().afterAllWrites() : write)
                     .toList();
             List<PendingWrite> copies = moves.stream()
                     .flatMap(move -> move.copy().stream())

@@ -568,6 +568,7 @@ public final class GatewayLinks implements Feature, CountWatch {
                     .setNotReadable(view.notReadable().orElse(view.isJoining() ? "joining" : ""))
                     .setTapAgeLimitMillis(view.tapAgeLimitMillis())
                     .setAsOfMicros(ChronoUnit.MICROS.between(Instant.EPOCH, asOfOfPushes(freshness.asOf())))
+                    .setAcks(view.region().acks().toWire())
                     .addAllBehind(freshness.behind())
                     .putAllLagMillis(freshness.stalenessMillis())
                     .putAllSharedSettings(settings.values());

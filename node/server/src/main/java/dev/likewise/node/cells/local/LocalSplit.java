@@ -16,6 +16,7 @@ import dev.likewise.node.work.Worker;
 import dev.likewise.replication.cells.Split;
 import dev.likewise.replication.cells.SplitProgress;
 import dev.likewise.replication.link.Gossip;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.store.StoreException;
 import java.io.UncheckedIOException;
@@ -42,6 +43,7 @@ public final class LocalSplit implements Splits, Monitored, AutoCloseable {
 
     private final LocalCell cell;
     private final PeerLinks links;
+    private final Durability acks;
     private final BooleanSupplier isRecoveringWrites;
     private final DroppedWrites dropped;
     private final Worker worker;
@@ -56,6 +58,7 @@ public final class LocalSplit implements Splits, Monitored, AutoCloseable {
     public LocalSplit(
             LocalCell cell,
             PeerLinks links,
+            Durability acks,
             BooleanSupplier isRecoveringWrites,
             DroppedWrites dropped,
             Supervisor supervisor) {
@@ -63,6 +66,7 @@ public final class LocalSplit implements Splits, Monitored, AutoCloseable {
         this.worker = supervisor.worker("split");
         this.cell = cell;
         this.links = links;
+        this.acks = acks;
         this.isRecoveringWrites = isRecoveringWrites;
     }
 
@@ -101,7 +105,10 @@ public final class LocalSplit implements Splits, Monitored, AutoCloseable {
 
     @Override
     public CompletionStage<SplitProgress> split(String into, List<String> urls) {
-        return request(Duration.ZERO, (own, now) -> own.announce(now, into, urls))
+        return request(Duration.ZERO, (own, now) -> {
+                    own.requireSecondCopy(into, acks);
+                    own.announce(now, into, urls);
+                })
                 .thenCompose(announced -> announced.isRunning()
                         ? CompletableFuture.completedFuture(announced)
                         : request(DIAL, (own, now) -> own.begin(now, into, urls)));

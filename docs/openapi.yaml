@@ -2651,7 +2651,9 @@ paths:
       parameters:
         - name: for
           in: query
-          description: Checks only whether this node serves one kind of request, whatever its siblings do.
+          description: >-
+            Checks only whether this node serves one kind of request, whatever its siblings do. A gateway is ready for
+            writes while any node that it reaches accepts them.
           schema:
             type: string
             enum: [reads, writes]

@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -180,6 +181,26 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             }
         }
         return urls;
+    }
+
+    /**
+     * Returns the reason of one node if all serving nodes of some cells reject writes. It is empty if none is serving.
+     *
+     * @param cells selects the cells by name
+     */
+    Optional<String> writeRejection(Predicate<String> cells) {
+        Optional<String> rejection = Optional.empty();
+        for (CellLink link : links.all()) {
+            if (link.serves(false) && cells.test(link.cell())) {
+                String reason = link.nodeState().status().getNotReady();
+                if (reason.isEmpty()) {
+                    return Optional.empty();
+                }
+                rejection =
+                        rejection.or(() -> Optional.of("no node of cell " + link.cell() + " is available: " + reason));
+            }
+        }
+        return rejection;
     }
 
     /** Returns whether any node in the {@link KeyRegion} of a cell is serving. */
@@ -378,13 +399,9 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
             if (rejection != null && isMoreSpecific) {
                 return rejection;
             }
-            return links.all().stream()
-                    .filter(link -> kind != Kind.READ && link.cell().equals(cell.name()) && link.serves(false))
-                    .map(link -> link.nodeState().status().getNotReady())
-                    .filter(reason -> !reason.isEmpty())
-                    .findFirst()
-                    .map(reason ->
-                            WriteErrors.notWritable("no node of cell " + cell.name() + " is available: " + reason))
+            return writeRejection(cell.name()::equals)
+                    .filter(reason -> kind != Kind.READ)
+                    .map(WriteErrors::notWritable)
                     .orElseGet(() -> CellResponses.noNode(kind != Kind.READ, cell));
         }
     }

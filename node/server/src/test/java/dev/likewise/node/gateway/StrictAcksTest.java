@@ -61,6 +61,7 @@ class StrictAcksTest {
     private TestCluster cluster;
     private Node us;
     private InetSocketAddress http;
+    private InetSocketAddress admin;
     private InetSocketAddress redis;
 
     @BeforeEach
@@ -93,6 +94,7 @@ class StrictAcksTest {
         nodes.forEach(node -> await().until(() -> node.notReady().isEmpty()));
         us = nodes.get(0);
         http = us.httpAddress();
+        admin = us.adminAddress();
         redis = us.redisAddress().orElseThrow();
     }
 
@@ -102,6 +104,7 @@ class StrictAcksTest {
                 .with("redis", "127.0.0.1:0")
                 .with("cell-url", "a=" + TestCells.adminUrl(us)));
         http = gateway.httpAddress();
+        admin = gateway.adminAddress();
         redis = gateway.redisAddress().orElseThrow();
     }
 
@@ -218,6 +221,8 @@ class StrictAcksTest {
         first.forEach((name, write) -> assertThat(write.join()).as(name).isEqualTo(OK));
         again.values().forEach(CompletableFuture::join);
         atTheSibling.values().forEach(CompletableFuture::join);
+        // The heal has reset the link, and a gateway learns of the new one only with the node's next status.
+        await().until(() -> new Client(admin, "").status("/readyz?for=writes") == 200);
         assertThat(new Client(http, "bob").ok("POST", LIKES, "", KEY, "k").body())
                 .contains("\"durability\":\"two-regions\"", "\"changed\":true");
         assertAllCountOnce();
@@ -239,10 +244,13 @@ class StrictAcksTest {
                         .contains("acks is two-nodes, and no other node has confirmed the write in time"));
         sendAll().forEach((name, write) -> assertThat(write.join()).as(name).containsAnyOf("503", "READONLY"));
 
-        Client admin = new Client(us.adminAddress(), "");
-        assertThat(admin.call("GET", "/readyz?for=writes", "").body()).contains("\"ready\":false", "has caught up");
-        assertThat(admin.status("/readyz")).isEqualTo(200);
-        eventually(() -> assertThat(admin.get("/v1/admin/health").toString())
+        Client probe = new Client(admin, "");
+        eventually(() -> assertThat(probe.call("GET", "/readyz?for=writes", "").body())
+                .contains("\"ready\":false", "has caught up"));
+        assertThat(probe.status("/readyz")).isEqualTo(200);
+        eventually(() -> assertThat(new Client(us.adminAddress(), "")
+                        .get("/v1/admin/health")
+                        .toString())
                 .contains("LikewiseNotWritable", "acks is two-nodes"));
         assertThat(new Client(http, "ann").get(LIKES).required("liked").booleanValue())
                 .isTrue();
@@ -251,6 +259,7 @@ class StrictAcksTest {
 
         writes().forEach((name, write) ->
                 eventually(() -> assertThat(write.get()).as(name).isEqualTo(OK)));
+        assertThat(probe.status("/readyz?for=writes")).isEqualTo(200);
         assertAllCountOnce();
     }
 

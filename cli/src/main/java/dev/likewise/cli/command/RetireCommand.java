@@ -8,8 +8,10 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.client.Admin.Member;
+import dev.likewise.client.Admin.NodeStatus;
 import dev.likewise.client.Admin.Retirement;
 import dev.likewise.client.AdminClient;
+import dev.likewise.client.Durability;
 import dev.likewise.client.NodeResponse;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -47,17 +49,18 @@ public final class RetireCommand extends ClientCommand {
         output.target(NodeNames.describe(node));
         List<Member> members = node.members().value();
         Member member = find(members);
-        String link = MembersCommand.link(
-                member, node.status().value().replica(), node.peers().value());
+        NodeStatus status = node.status().value();
+        String link = MembersCommand.link(member, status.replica(), node.peers().value());
         if (link.equals("this node")) {
             throw Failure.usage("a node cannot retire itself: specify another node with --admin");
         }
+        String description = describe(member, members, link, status.acks());
         if (confirmation.isDryRun()) {
-            output.result(new Preview(replica, member.retired(), link, true), describe(member, members, link));
+            output.result(new Preview(replica, member.retired(), link, true), description);
             return ExitCode.OK;
         }
         if (!member.retired()) {
-            confirmation.require(shell, describe(member, members, link), replica, "nothing was retired");
+            confirmation.require(shell, description, replica, "nothing was retired");
         }
         return report(output, node.retire(replica));
     }
@@ -72,31 +75,42 @@ public final class RetireCommand extends ClientCommand {
     }
 
     /** Describes what the command would do. */
-    private static String describe(Member member, List<Member> members, String link) {
+    private static String describe(Member member, List<Member> members, String link, Durability acks) {
         if (member.retired()) {
             return member.replica() + " is already retired.";
         }
-        long others = members.stream()
-                .filter(other -> !other.retired() && !other.replica().equals(member.replica()))
-                .count();
+        List<Member> others = members.stream()
+                .filter(other -> !other.retired() && !other.equals(member))
+                .toList();
         return "would retire " + member.replica()
                 + " (its link is " + link + ")"
                 + (link.equals("up") ? ", which is alive and will stop accepting writes" : "")
-                + ", permanently; " + others + " active " + (others == 1 ? "member remains." : "members remain.")
-                + (leavesOneNode(member, members)
-                        ? " Region " + member.region()
-                                + " will have one node, so its writes will be stored on only one disk."
-                        : "");
+                + ", permanently; " + others.size() + " active "
+                + (others.size() == 1 ? "member remains." : "members remain.")
+                + effectOnWrites(member, others, acks);
     }
 
-    private static boolean leavesOneNode(Member leaving, List<Member> members) {
-        List<String> staying = members.stream()
-                .filter(other -> !other.retired() && !other.equals(leaving))
-                .filter(other -> other.region().equals(leaving.region()))
-                .map(Member::node)
+    private static String effectOnWrites(Member leaving, List<Member> others, Durability acks) {
+        List<String> nodes = others.stream()
+                .map(other -> other.region() + "/" + other.node())
                 .distinct()
                 .toList();
-        return staying.size() == 1 && !staying.contains(leaving.node());
+        List<String> inRegion = nodes.stream()
+                .filter(node -> node.startsWith(leaving.region() + "/"))
+                .toList();
+        return switch (acks) {
+            case TWO_NODES ->
+                nodes.size() > 1 ? "" : " acks is two-nodes, so all writes will be rejected until you add a node.";
+            case TWO_REGIONS ->
+                others.stream().map(Member::region).distinct().count() > 1
+                        ? ""
+                        : " acks is two-regions, so all writes will be rejected until you add a region.";
+            case NODE, REGION ->
+                inRegion.size() != 1 || inRegion.contains(leaving.region() + "/" + leaving.node())
+                        ? ""
+                        : " Region " + leaving.region()
+                                + " will have one node, so its writes will be stored on only one disk.";
+        };
     }
 
     private record Preview(String replica, boolean retired, String link, boolean dryRun) {}

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code members} and {@code retire}. */
 class RetireCommandTest {
@@ -28,6 +30,8 @@ class RetireCommandTest {
             """;
 
     private final FakeNode us = new FakeNode("us");
+    private volatile String members = MEMBERS;
+    private volatile String acks = "node";
     private volatile Reply retired =
             Reply.json("{\"replica\":\"eu/eu-1/0b\",\"known_by\":[\"ap/ap-1/0d\"],\"safe\":true}");
 
@@ -38,9 +42,10 @@ class RetireCommandTest {
 
     private Reply respond(Request request) {
         return switch (request.path()) {
-            case "/v1/admin/members" -> Reply.json(MEMBERS);
+            case "/v1/admin/members" -> Reply.json(members);
             case "/v1/admin/peers" -> Reply.json(PEERS);
-            case "/v1/admin/status" -> Reply.json(StatusCommandTest.status());
+            case "/v1/admin/status" ->
+                Reply.json(StatusCommandTest.status().replace("\"acks\":\"node", "\"acks\":\"" + acks));
             case "/v1/admin/retire" -> retired;
             default -> Reply.problem(404, "nothing");
         };
@@ -109,6 +114,29 @@ class RetireCommandTest {
                 .isEqualTo("would retire eu/eu-1/0b (its link is down: nothing received for 5000 ms), permanently;"
                         + " 1 active member remains.\n");
         assertThat(retirements()).isEmpty();
+    }
+
+    /** Retires eu-1, which leaves us-1 and the further member. */
+    @ParameterizedTest
+    @CsvSource({
+        "two-nodes, , 'acks is two-nodes, so all writes will be rejected until you add a node.'",
+        "two-nodes, us/us-2, ",
+        "two-nodes, eu/eu-2, ",
+        "two-regions, us/us-2, 'acks is two-regions, so all writes will be rejected until you add a region.'",
+        "two-regions, eu/eu-1, ",
+        "two-regions, ap/ap-1, ",
+        "region, eu/eu-2, 'Region eu will have one node, so its writes will be stored on only one disk.'"
+    })
+    void warnsIfTheSecondCopyBecomesImpossible(String value, String further, String warning) {
+        acks = value;
+        if (further != null) {
+            members = MEMBERS.replace("]}\n", """
+                    ,{"replica":"%s/0e","region":"%s","node":"%s","gossip":[],"http":[],"retired":false}]}
+                    """.formatted(further, further.split("/")[0], further.split("/")[1]));
+        }
+
+        assertThat(run("cluster", "retire", "eu/eu-1/0b", "--dry-run").out())
+                .endsWith(warning == null ? "members remain.\n" : ". " + warning + "\n");
     }
 
     @Test

@@ -418,6 +418,15 @@ class NodeConfigTest {
     }
 
     @Test
+    void strictAcksBypassAHungRelayBeforeTheirTimeout() {
+        NodeConfig config = NodeConfig.of("c", "eu", "eu-1", dir).with("acks-timeout", "1s");
+
+        assertThat(config.replica().relayGraceMillis()).isEqualTo(2_000);
+        assertThat(config.with("acks", "two-regions").replica().relayGraceMillis())
+                .isEqualTo(500);
+    }
+
+    @Test
     void effectiveSettingsRoundTrip() {
         NodeConfig config = NodeConfig.of("c", "eu", "eu-1", dir)
                 .with("peer", "a:1", "b:2")

@@ -40,6 +40,10 @@ public record ErrorBudget(
                     Duration.ofMillis(50),
                     0.0001));
 
+    boolean isOfWrites() {
+        return !methods.contains("GET");
+    }
+
     /** Returns the name of the samples that count this budget's requests. They are not exported. */
     public String sampleName() {
         return "likewise:" + label;

@@ -31,6 +31,9 @@ import java.util.stream.Stream;
  * timers. Thread-safe.
  */
 final class RequestTimers implements RequestObserver, Monitored {
+    private static final String SLOW_PEER = "Writes need a second copy, so the cause may be a peer that confirms them"
+            + " late, which 'likewise cluster peers' shows as lag.";
+
     private static final List<HttpMethod> METHODS = List.of(
             HttpMethod.GET,
             HttpMethod.HEAD,
@@ -120,7 +123,8 @@ final class RequestTimers implements RequestObserver, Monitored {
     @Override
     public void checkHealth(HealthCheck check) {
         for (ErrorBudget budget : ErrorBudget.ALL) {
-            checkBurnRate(check, budget, "failed", Alert.ERROR_BUDGET_FAST, "");
+            String cause = isStrict.getAsBoolean() && budget.isOfWrites() ? SLOW_PEER : "";
+            checkBurnRate(check, budget, "failed", Alert.ERROR_BUDGET_FAST, cause);
             String objective = "The objective is " + limitMillis(budget) + " ms.";
             checkBurnRate(check, budget, "slow", Alert.LATENCY_HIGH, objective);
         }

@@ -6,10 +6,21 @@ import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.node.telemetry.HealthCheck;
+import dev.likewise.node.telemetry.Machine;
+import dev.likewise.node.telemetry.MetricSamples;
+import dev.likewise.node.telemetry.MetricSamples.MetricSample;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.handler.codec.http.HttpMethod;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestTimersTest {
     private static final String LIKES = "/v1/posts/{post}/likes";
@@ -27,6 +38,22 @@ class RequestTimersTest {
         timers.responded(LIKES, HttpMethod.POST, OK, 501 * MILLI);
 
         assertThat(timers.budgets()).extracting(sample -> sample.value()).startsWith(1.0, 1.0, 0.0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, taps, true", "true, reads, false", "false, taps, false"})
+    void errorsPointAtThePeersOnlyIfTheyAreOfWritesThatNeedACopy(boolean isStrict, String budget, boolean expected) {
+        MetricSamples samples = new MetricSamples();
+        samples.add(0, List.of());
+        samples.add(1, List.of(new MetricSample("likewise:" + budget, Map.of("outcome", "failed"), 20)));
+        Machine machine = new Machine("us/us-1", "url", new Step("where", "start"));
+        HealthCheck check = new HealthCheck(machine, Path.of("data"), samples, Instant.EPOCH);
+
+        timers(isStrict).checkHealth(check);
+
+        assertThat(check.issues())
+                .singleElement()
+                .matches(issue -> issue.toString().contains("cluster peers") == expected);
     }
 
     @Test

@@ -122,7 +122,7 @@ groups:
           cell: ""
         annotations:
           summary: 'no node of region {{ $labels.region }}{{ if and $labels.cell (ne $labels.cell "main") }} in cell {{ $labels.cell }}{{ end }} can be reached'
-          description: "The latest likes of that region may exist only on its own disks, so keep those disks. First check whether the region is serving. If it is, this is a network partition: repair the links, and leave its nodes and clients alone. Otherwise send its clients to another region, and start its nodes."
+          description: "The latest likes of that region may exist only on its own disks, so keep those disks. First check whether the region is serving. If it is, this is a network partition: repair the links, and leave its nodes alone. Otherwise start its nodes. Send its clients to another region only if it does not accept writes."
           runbook_url: '{{ range query "likewise:runbooks" }}{{ .Labels.url }}{{ end }}/docs/operate/runbooks/nodes#likewiseregiondown'
       - alert: LikewiseAllNodesDown
         expr: topk by (cluster) (1, likewise:cell:down) or absent(likewise:member:up)

@@ -26,7 +26,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'no node of region us in cell b can be reached'
-              description: "The latest likes of that region may exist only on its own disks, so keep those disks. First check whether the region is serving. If it is, this is a network partition: repair the links, and leave its nodes and clients alone. Otherwise send its clients to another region, and start its nodes."
+              description: "The latest likes of that region may exist only on its own disks, so keep those disks. First check whether the region is serving. If it is, this is a network partition: repair the links, and leave its nodes alone. Otherwise start its nodes. Send its clients to another region only if it does not accept writes."
               runbook_url: http://localhost:8080/docs/operate/runbooks/nodes#likewiseregiondown
       - eval_time: 16m
         alertname: LikewiseRegionDown

@@ -42,8 +42,8 @@ public enum Alert {
             AT_RISK,
             "The latest likes of that region may exist only on its own disks, so keep those disks.",
             "First check whether the region is serving. If it is, this is a network partition:"
-                    + " repair the links, and leave its nodes and clients alone. Otherwise send its clients to"
-                    + " another region, and start its nodes."),
+                    + " repair the links, and leave its nodes alone. Otherwise start its nodes. Send its clients to"
+                    + " another region only if it does not accept writes."),
     /** Only Prometheus can detect this. */
     ALL_NODES_DOWN(
             CRITICAL,

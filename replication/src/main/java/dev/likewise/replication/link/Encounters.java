@@ -49,11 +49,12 @@ final class Encounters {
                         link.dialed,
                         since,
                         ticks));
-        // An address has one process at a time.
+        // An address and a store each have one process at a time.
         encounters
                 .values()
                 .removeIf(other ->
-                        link.dialed && other.dialed() && other.address().equals(link.address));
+                        (link.dialed && other.dialed() && other.address().equals(link.address))
+                                || peer.isRestartOf(other.peer()));
         if (last.isPresent() || encounters.size() < ENCOUNTERS_MAX) {
             encounters.put(new Key(peer.id(), peer.run()), next);
         }

@@ -150,6 +150,13 @@ record NodeSummary(ReplicaId id, MemberTable members, List<PeerView> shards, boo
                 : runsOf(member).continues(other.runsOf(member), other.heardUntil(member));
     }
 
+    /** Whether this is a later run of the other's replica, on a store with everything that the other has reported. */
+    boolean isRestartOf(NodeSummary other) {
+        return id.equals(other.id)
+                && run() != other.run()
+                && runsOf(id).continues(other.runsOf(id), other.heardUntil(id));
+    }
+
     /** Whether this node runs on an older copy of a member's store, or has accepted a node that does. */
     boolean isCopyOf(NodeSummary other) {
         return forks(other).stream().anyMatch(member -> hasCopyOf(member, other));

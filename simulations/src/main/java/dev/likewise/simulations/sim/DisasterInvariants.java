@@ -274,6 +274,8 @@ final class DisasterInvariants implements World.Checker {
     /** Notes that an operator has forced a node to join, although some member still has what the node has removed. */
     void giveUpPurges(SimNode node) {
         forced.add(node.id);
+        // For a removal that it has purged, this destroys a copy, just as the loss of its disk would.
+        losses.replaceAll((attempt, disks) -> hasPurged(node, attempt) ? disks + 1 : disks);
         List<RegisterKey> keys = purged.keySet().stream()
                 .filter(key ->
                         node.store().shard(world.shardOf(key)).register(key).isNone())
@@ -281,6 +283,13 @@ final class DisasterInvariants implements World.Checker {
                 .toList();
         lostKeys.addAll(keys);
         keys.forEach(purged::remove);
+    }
+
+    private boolean hasPurged(SimNode node, Attempt attempt) {
+        LwwRegister tombstone = purgedBy.getOrDefault(node.id, Map.of()).get(attempt.key());
+        return tombstone != null
+                && attempt.isWritten()
+                && !ExpectedShard.beats(attempt.result().register(), tombstone);
     }
 
     /** Whether a remaining node has held this tombstone, and may have purged it. */

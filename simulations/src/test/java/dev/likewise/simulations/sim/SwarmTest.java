@@ -46,6 +46,22 @@ class SwarmTest {
         assertThat(run.status()).as(run.out()).isZero();
     }
 
+    /** With this seed the donor that an operator has chosen restarts before it has offered a snapshot. */
+    @Test
+    void joinEndsWhenItsDonorRestarts() {
+        SimRun run = SimRun.of("--seed 754867949");
+
+        assertThat(run.status()).as(run.out()).isZero();
+    }
+
+    /** With this seed an operator destroys one copy of an unlike, and gives up the other with a forced join. */
+    @Test
+    void forcedJoinCountsAsTheLossOfACopy() {
+        SimRun run = SimRun.of("--seed 754868035");
+
+        assertThat(run.status()).as(run.out()).isZero();
+    }
+
     @Test
     @Slow
     void sameSeedGivesTheSameSchedule() {

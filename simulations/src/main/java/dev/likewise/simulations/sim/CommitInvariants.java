@@ -296,7 +296,7 @@ final class CommitInvariants {
             }
         }
         if (endsMerge) {
-            world.counters.increment(node.isJoining() && held.isEmpty() ? Counter.JOINS : Counter.SNAPSHOTS_MERGED);
+            world.counters.add(Counter.SNAPSHOTS_MERGED, node.isJoining() && held.isEmpty() ? 0 : 1);
             world.trace.log(
                     node.index,
                     shard,

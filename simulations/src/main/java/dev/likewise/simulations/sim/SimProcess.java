@@ -426,7 +426,7 @@ final class SimProcess implements LinkDriver {
 
     void publish(ShardView view) {
         views.set(view.shard(), view);
-        if (world.losesDisks() && !isJoining()) {
+        if (!isJoining()) {
             node.joined();
         }
         recovery.proceed();

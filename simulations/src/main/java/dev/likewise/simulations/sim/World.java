@@ -155,11 +155,6 @@ final class World {
         return List.of(SimNode.addressOf(random.below(plan.bootstrapNodes())));
     }
 
-    /** Whether disks may be lost, so that nodes may have to re-bootstrap. */
-    boolean losesDisks() {
-        return disasters != null || cells != null;
-    }
-
     SimNode node(int index) {
         return nodes.get(index);
     }

@@ -62,6 +62,14 @@ class SwarmTest {
         assertThat(run.status()).as(run.out()).isZero();
     }
 
+    /** With this seed a node reopens its store after it has joined, while one of its shards is still empty. */
+    @Test
+    void nodeThatHasJoinedNeverJoinsAgain() {
+        SimRun run = SimRun.of("--seed 754868427");
+
+        assertThat(run.status()).as(run.out()).isZero();
+    }
+
     @Test
     @Slow
     void sameSeedGivesTheSameSchedule() {

@@ -95,6 +95,9 @@ public final class BenchCommand extends BaseCommand {
         }
         Deque<Workload> waiting = new ArrayDeque<>(chosen());
         options.check();
+        if (options.slowDisk && !EnumSet.of(Workload.SOAK, Workload.LARGE_STORE).containsAll(waiting)) {
+            throw Failure.usage("--slow-disk applies only to the workloads large-store and soak");
+        }
         checkChart();
         if (saved != null) {
             Files.writeString(chart, chartOfSavedResults());

@@ -3,6 +3,7 @@ package dev.likewise.simulations.bench;
 import dev.likewise.cli.base.DurationConverter;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.simulations.process.Command;
+import dev.likewise.simulations.process.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +68,13 @@ final class BenchOptions {
     boolean upkeep;
 
     @Option(
+            names = "--slow-disk",
+            description =
+                    "Run large-store or soak with realistic ids, small caches, and a disk that adds 0.5 ms to each"
+                            + " read and 1 ms to each sync. Needs Linux and a C compiler.")
+    boolean slowDisk;
+
+    @Option(
             names = "--other-regions",
             paramLabel = "N",
             description = "Regions in addition to the measured one, in deployed and apply-remote (default: 2).")
@@ -75,14 +83,16 @@ final class BenchOptions {
     @Option(
             names = "--posts",
             paramLabel = "N",
-            description = "Posts of the workloads that spread their load widely (default: 1000000).")
-    int posts = 1_000_000;
+            description =
+                    "Posts of the workloads that spread their load widely (default: 1000000, or 2000000 with --slow-disk).")
+    private Integer posts;
 
     @Option(
             names = "--likes",
             paramLabel = "N",
-            description = "Likes in a preloaded store (default: 10 million in feed, 50 million in"
-                    + " soak, and 100 million in large-store).")
+            description =
+                    "Likes in a preloaded store (default: 10 million in feed, 50 million in"
+                            + " soak, and 100 million in large-store; with --slow-disk, 200 million in soak and 8 million in large-store).")
     Integer likes;
 
     @Option(
@@ -108,6 +118,15 @@ final class BenchOptions {
             description =
                     "Where preloaded stores are kept between runs (default: target/bench-stores of each checkout).")
     Path stores;
+
+    int posts() {
+        return Objects.requireNonNullElse(posts, slowDisk ? 2_000_000 : 1_000_000);
+    }
+
+    /** Whether any node may run upkeep constantly. */
+    boolean hasUpkeep() {
+        return upkeep || slowDisk;
+    }
 
     int likesOr(int usual) {
         return Objects.requireNonNullElse(likes, usual);
@@ -146,12 +165,16 @@ final class BenchOptions {
         requireWithin("--connections", connections, 1, 1_000);
         requireWithin("--nodes", nodes, 1, 3);
         requireWithin("--other-regions", otherRegions, 1, 8);
-        requireWithin("--posts", posts, 1_000, Traffic.POSTS_MAX);
+        requireWithin("--posts", posts(), 1_000, Traffic.POSTS_MAX);
         requireBatches("--likes", likesOr(Protocol.BATCH_TAPS));
         require(Files.isDirectory(dir) && Files.isWritable(dir), "--dir: " + dir + " (expected: a writable directory)");
         require(
                 before == null || Files.exists(before.resolve("cli/target/likewise.jar")),
                 "--before: " + before + " (expected: a checkout that is built)");
+        require(!slowDisk || !upkeep, "--upkeep does not apply with --slow-disk, where soak always includes upkeep");
+        require(
+                !slowDisk || Command.find(SlowDisk.COMPILER).isPresent(),
+                "--slow-disk needs a C compiler (Debian's packages gcc and libc6-dev)");
         for (String peer : with) {
             switch (peer) {
                 case HAPROXY ->
@@ -216,6 +239,12 @@ final class BenchOptions {
         return Stream.concat(settings.stream(), Stream.of(more)).toList();
     }
 
+    /** Returns the settings, and this one as {@code name=value} unless {@code --set} has that name. */
+    List<String> settingsOr(String usual) {
+        String name = usual.substring(0, usual.indexOf('=') + 1);
+        return settings.stream().anyMatch(setting -> setting.startsWith(name)) ? settings : settingsAnd(usual);
+    }
+
     /** Returns the machine and the sizes, which are needed to interpret the results. */
     Map<String, Object> describe() throws IOException {
         Map<String, Object> all = new LinkedHashMap<>();
@@ -229,7 +258,7 @@ final class BenchOptions {
         all.put("connections", connections);
         all.put("nodes", nodes);
         all.put("other_regions", otherRegions);
-        all.put("posts", posts);
+        all.put("posts", posts());
         all.put("soak_seconds", soakSeconds());
         return all;
     }

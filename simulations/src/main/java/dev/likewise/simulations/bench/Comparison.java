@@ -157,7 +157,7 @@ final class Comparison {
         return metrics;
     }
 
-    private static void pause(long nanos) {
+    static void pause(long nanos) {
         new CompletableFuture<Void>()
                 .completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS)
                 .join();

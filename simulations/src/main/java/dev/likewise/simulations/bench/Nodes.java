@@ -59,8 +59,18 @@ final class Nodes implements Server {
      * @param siblings the number of nodes in the first region; each other region has one
      * @param measuresAll whether the other regions also get load and have their CPU time measured
      * @param settings each as {@code name=value}
+     * @param wrappers the command prefix of the nodes in the first region, and that of the others
      */
-    record Topology(int siblings, int otherRegions, boolean measuresAll, List<String> settings) {
+    record Topology(
+            int siblings, int otherRegions, boolean measuresAll, List<String> settings, List<List<String>> wrappers) {
+        Topology(int siblings, int otherRegions, boolean measuresAll, List<String> settings) {
+            this(siblings, otherRegions, measuresAll, settings, List.of(List.of(), List.of()));
+        }
+
+        Topology wrappedIn(List<String> first, List<String> others) {
+            return new Topology(siblings, otherRegions, measuresAll, settings, List.of(first, others));
+        }
+
         static Topology region(int siblings, List<String> settings) {
             return new Topology(siblings, 0, false, settings);
         }
@@ -80,22 +90,22 @@ final class Nodes implements Server {
         for (int i = 1; i <= topology.siblings(); i++) {
             int port = NodeProcess.freePort(HOST);
             redis.add(Server.address(port));
-            add("r1", i, topology.settings()).with("--redis=" + HOST + ":" + port);
+            add("r1", i, topology.settings(), topology.wrappers().get(0)).with("--redis=" + HOST + ":" + port);
         }
         for (int region = 2; region <= 1 + topology.otherRegions(); region++) {
-            add("r" + region, 1, topology.settings());
+            add("r" + region, 1, topology.settings(), topology.wrappers().get(1));
         }
         measured = List.copyOf(topology.measuresAll() ? all : all.subList(0, topology.siblings()));
-        start();
+        start(all);
         awaitReplication();
         description = all.get(0).admin().status().value().version() + commit(checkout) + ", " + all.size()
                 + " node(s), " + String.join(" ", flags(all.get(0).process(), topology));
     }
 
-    private NodeProcess add(String region, int number, List<String> settings) throws IOException {
+    private NodeProcess add(String region, int number, List<String> settings, List<String> wrapper) throws IOException {
         String node = region + "-" + number;
         NodeProcess process = new NodeProcess(testbed.directory(name), data.resolve(node), region, node, HOST);
-        process.launchedBy(launcher).with("--drain-notice=0ms");
+        process.launchedBy(launcher).wrappedIn(wrapper.toArray(String[]::new)).with("--drain-notice=0ms");
         settings.forEach(setting -> process.with("--" + setting));
         all.add(new Node(
                 process,
@@ -137,15 +147,15 @@ final class Nodes implements Server {
         return launcher;
     }
 
-    private void start() throws IOException {
+    private void start(List<Node> nodes) throws IOException {
         List<NodeProcess> processes = all.stream().map(Node::process).toList();
-        for (Node node : all) {
+        for (Node node : nodes) {
             testbed.own(() -> {
                 node.process().start(processes);
                 return node.process();
             });
         }
-        processes.forEach(NodeProcess::awaitReady);
+        nodes.forEach(node -> node.process().awaitReady());
     }
 
     /** Runs a task while all nodes are stopped by SIGSTOP, so that their background work does not disturb it. */
@@ -162,20 +172,35 @@ final class Nodes implements Server {
         }
     }
 
-    /** Returns a metric without labels of the first node. */
+    /** Returns a metric of the first node, summed over its labels. */
     double metric(String metric) throws IOException {
         try (InputStream in = URI.create(adminUrl() + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line -> line.startsWith(metric + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(metric.length())))
+                    .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                     .sum();
         }
     }
 
-    /** Whether all nodes, in all regions, have rebuilt the register filter of a large store. */
-    boolean havePreloaded() {
-        return all.stream().allMatch(node -> node.process().output().contains(" rows of registers"));
+    /**
+     * Stops the measured nodes gracefully, starts them again, and waits until they are ready and linked.
+     *
+     * @return the {@link System#nanoTime} of the start
+     */
+    long restart() throws IOException {
+        try {
+            for (Node node : measured) {
+                node.process().stop();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the benchmark was stopped", e);
+        }
+        long started = System.nanoTime();
+        start(measured);
+        awaitReplication();
+        return started;
     }
 
     /** Stops all nodes gracefully, and permanently. */

@@ -25,11 +25,30 @@ final class Postgres {
     static final String UNLIKE = """
             WITH removed AS (DELETE FROM likes WHERE post = $1 AND liker = $2 RETURNING post)
             UPDATE counts SET n = n - 1 FROM removed WHERE counts.post = removed.post RETURNING n""";
+    static final String PAGE = """
+            SELECT post, n FROM counts WHERE post = ANY ($1)
+            UNION ALL SELECT post, NULL FROM likes WHERE liker = $2 AND post = ANY ($1)""";
+
+    /**
+     * The tables of a large site, with the most compact types. As in Likewise, the likes are ordered both by post and
+     * by user. The second order also puts all of a user's likes of a page on one index page.
+     */
+    private static final String LARGE_TABLES = """
+            CREATE TABLE likes (post bigint, liker uuid);
+            \\copy likes FROM 'FILE'
+            SET maintenance_work_mem = '1GB';
+            ALTER TABLE likes ADD PRIMARY KEY (liker, post);
+            CREATE INDEX ON likes (post, liker);
+            CREATE TABLE counts AS SELECT post, count(*) AS n FROM likes GROUP BY post;
+            ALTER TABLE counts ADD PRIMARY KEY (post);
+            VACUUM ANALYZE;
+            CHECKPOINT""";
+
     private static final String TABLES = """
             CREATE TABLE likes (post text, liker text, PRIMARY KEY (post, liker));
             CREATE TABLE counts (post text PRIMARY KEY, n bigint NOT NULL)""";
     private static final String COUNTS = """
-            SELECT coalesce(n, 0) FROM unnest('{POSTS}'::text[]) WITH ORDINALITY AS asked (post, place)
+            SELECT coalesce(n, 0) FROM unnest('{POSTS}'::TYPE[]) WITH ORDINALITY AS asked (post, place)
             LEFT JOIN counts USING (post) ORDER BY place""";
     /** PostgreSQL does not run as root. This prefix runs it as the user "nobody". */
     private static final List<String> AS_NOBODY =
@@ -43,7 +62,40 @@ final class Postgres {
         programs = programs().orElseThrow();
     }
 
+    /** Starts an empty server for short ids. */
     Server start(Testbed testbed, int connectionsMax) throws IOException {
+        Server server = start(testbed, connectionsMax, IdFormat.SHORT, "256MB", List.of());
+        query(TABLES);
+        return server;
+    }
+
+    /**
+     * Starts a server with the likes of a store on the slow disk.
+     *
+     * @param settings of the nodes, whose whole {@code memory-budget} the server gets for its buffers
+     */
+    Server start(Testbed testbed, int connectionsMax, PreloadedStore store, List<String> settings) throws IOException {
+        String budget = settings.stream()
+                .filter(setting -> setting.startsWith("memory-budget="))
+                .map(setting -> setting.split("=", 2)[1].replace("iB", "B"))
+                .findFirst()
+                .orElseThrow();
+        Server server = start(
+                testbed,
+                connectionsMax,
+                IdFormat.REALISTIC,
+                budget,
+                testbed.slowDisk().wrapper());
+        testbed.log("filling PostgreSQL");
+        Path likes = testbed.directory(BenchOptions.POSTGRES).resolve("likes.tsv");
+        store.export(likes);
+        query(LARGE_TABLES.replace("FILE", likes.toString()));
+        Files.delete(likes);
+        return server;
+    }
+
+    private Server start(Testbed testbed, int connectionsMax, IdFormat ids, String buffers, List<String> wrapper)
+            throws IOException {
         String name = BenchOptions.POSTGRES;
         Path home = testbed.directory(name);
         Path data = home.resolve("data");
@@ -59,16 +111,21 @@ final class Postgres {
                 port = %s
                 unix_socket_directories = ''
                 max_connections = %s
-                shared_buffers = 256MB
-                """.formatted(HOST, port, connectionsMax));
-        ChildProcess process =
-                testbed.own(() -> ChildProcess.start(home.resolve("log"), command("postgres", "-D", data.toString())));
+                shared_buffers = %s
+                """.formatted(HOST, port, connectionsMax, buffers));
+        List<String> serve = new ArrayList<>(wrapper);
+        serve.addAll(command("postgres", "-D", data.toString()));
+        ChildProcess process = testbed.own(() -> ChildProcess.start(home.resolve("log"), serve));
         process.awaitText("ready to accept connections");
-        query(TABLES);
         String version = query("SHOW server_version").strip();
-        String description = "PostgreSQL " + version + ", synchronous_commit on, shared_buffers 256MB";
+        String description = "PostgreSQL " + version + ", synchronous_commit on, shared_buffers " + buffers;
         return new Server.SinglePort(
-                name, description, Protocol.SQL, port, Map.of(name, process.pid()), this::hasCorrectCounts);
+                name,
+                description,
+                Protocol.sql(ids),
+                port,
+                Map.of(name, process.pid()),
+                traffic -> hasCorrectCounts(traffic, ids));
     }
 
     /** Returns the directory of the server's programs. Debian keeps them off the path, in one directory per version. */
@@ -108,8 +165,9 @@ final class Postgres {
         }
     }
 
-    private boolean hasCorrectCounts(Traffic traffic) throws IOException {
-        String counts = query(COUNTS.replace("POSTS", String.join(",", traffic.posts())));
+    private boolean hasCorrectCounts(Traffic traffic, IdFormat ids) throws IOException {
+        String counts = query(COUNTS.replace("TYPE", ids == IdFormat.SHORT ? "text" : "bigint")
+                .replace("POSTS", String.join(",", traffic.posts())));
         return traffic.matches(counts.lines().map(Long::valueOf).toList());
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.simulations.bench;
 
 import dev.likewise.common.Trees;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /**
  * The data of a region that has accepted the first so many of {@link Traffic#feedLikes}. Filling it is slow, so it is kept
@@ -29,9 +29,11 @@ final class PreloadedStore {
     private final Testbed testbed;
     private final BenchOptions options;
     private final int likes;
+    private final IdFormat ids;
     private final Nodes.Topology topology;
 
-    PreloadedStore(Testbed testbed, BenchOptions options, int likes, Nodes.Topology topology) {
+    PreloadedStore(Testbed testbed, BenchOptions options, int likes, IdFormat ids, Nodes.Topology topology) {
+        this.ids = ids;
         this.topology = topology;
         this.testbed = testbed;
         this.options = options;
@@ -40,7 +42,23 @@ final class PreloadedStore {
 
     /** Returns the stored likes, as traffic that has ended. */
     Traffic contents() {
-        return Traffic.feedLikes(options.posts).skip(likes);
+        return Traffic.feedLikes(options.posts(), ids).skip(likes);
+    }
+
+    String description() {
+        return likes + " likes on " + options.posts() + " posts at the start";
+    }
+
+    /** Writes the stored likes to a file, as lines of a post, a tab and a user. */
+    void export(Path file) throws IOException {
+        Traffic traffic = Traffic.feedLikes(options.posts(), ids);
+        Traffic.Tap tap = new Traffic.Tap();
+        try (Writer out = Files.newBufferedWriter(file)) {
+            for (int i = 0; i < likes; i++) {
+                traffic.draw(tap);
+                out.write(ids.postId(tap.post) + "\t" + ids.userId(tap.user) + "\n");
+            }
+        }
     }
 
     /** Starts a region of each checkout on a copy of its store. */
@@ -59,8 +77,9 @@ final class PreloadedStore {
     /** Copies the store of a checkout, which is filled first if necessary, to a directory that does not exist yet. */
     private void copyTo(Path data, String checkout) throws IOException {
         Path sizes = options.stores(checkout)
-                .resolve(options.posts + "-posts-" + options.nodes + "-nodes"
-                        + (topology.otherRegions() > 0 ? "-and-peer" : ""));
+                .resolve(options.posts() + "-posts-" + options.nodes + "-nodes"
+                        + (topology.otherRegions() > 0 ? "-and-peer" : "")
+                        + (ids == IdFormat.REALISTIC ? "-realistic" : ""));
         Path store = Files.createDirectories(sizes).resolve(Integer.toString(likes));
         if (!Files.exists(store)) {
             fill(store, checkout, options.checkouts().get(checkout));
@@ -72,12 +91,12 @@ final class PreloadedStore {
     private void fill(Path store, String name, Path checkout) throws IOException {
         Path partial = store.resolveSibling(likes + ".partial");
         Trees.remove(partial);
-        Traffic traffic = Traffic.feedLikes(options.posts);
+        Traffic traffic = Traffic.feedLikes(options.posts(), ids);
         Nodes nodes = new Nodes(testbed, name + "-filling-" + likes, checkout, topology, partial);
         for (int stored = 0; stored < likes; stored += STEP_LIKES) {
             testbed.log("filling " + store + ": " + stored + " likes so far");
             int step = Math.min(STEP_LIKES, likes - stored);
-            testbed.fill(nodes.load(Protocol.BATCH, traffic, Workloads.BATCH_CONNECTIONS), step);
+            testbed.fill(nodes.load(Protocol.batch(ids), traffic, Workloads.BATCH_CONNECTIONS), step);
         }
         if (!nodes.hasCorrectCounts(traffic)) {
             throw new IOException(partial + " does not have the expected counts");
@@ -88,24 +107,15 @@ final class PreloadedStore {
         Files.move(partial, store);
     }
 
-    /** Waits for compactions, and for the scans with which a node fills its filter and its cache after a start. */
+    /** Waits for compactions, and for the scan with which a node fills its cache after a start. */
     void awaitBackgroundWork(Nodes nodes) {
         if (likes >= STEP_LIKES) {
             testbed.log("waiting for the background work of " + nodes.name());
             if (!Comparison.awaitLongIdle(
-                    nodes, options.upkeep ? UPKEEP_IDLE_PERCENT : IDLE_PERCENT, BACKGROUND_WORK_TIMEOUT)) {
+                    nodes, options.hasUpkeep() ? UPKEEP_IDLE_PERCENT : IDLE_PERCENT, BACKGROUND_WORK_TIMEOUT)) {
                 testbed.log(nodes.name() + " is still busy, which will distort the results");
             }
         }
-    }
-
-    /** Like {@link #awaitBackgroundWork}, for nodes with upkeep, from which CPU time cannot tell a slow preload. */
-    void awaitPreload(Nodes nodes) {
-        Awaitility.await()
-                .atMost(Duration.ofHours(1))
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> likes < STEP_LIKES || nodes.havePreloaded());
-        awaitBackgroundWork(nodes);
     }
 
     /** Copies a tree. RocksDB never modifies a table file, so within one file system these become hard links. */

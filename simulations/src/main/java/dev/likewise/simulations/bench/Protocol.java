@@ -2,12 +2,12 @@ package dev.likewise.simulations.bench;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.util.NetUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -15,7 +15,6 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The encoding of one kind of request. All ids have the same length, so a request is a copy of prebuilt bytes with new
@@ -28,40 +27,37 @@ import java.util.stream.IntStream;
 record Protocol(String name, Wire wire, int operations, Template handshake, Template like, Template unlike) {
     static final int BATCH_TAPS = 1_000;
 
-    // Each placeholder in braces has twelve characters, as many as the digits that replace it.
-    private static final String POST = "p{ post     }";
-    private static final String USER = "u{ user     }";
+    private static final String POST = IdFormat.SHORT.post;
+    private static final String USER = IdFormat.SHORT.user;
     private static final String KEY = "k{ key      }";
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\{ (post|user|key ) {5}}");
-    /** The four ASCII digits of each number below 10,000. */
-    private static final int[] DIGITS = IntStream.range(0, 10_000)
-            .map(n -> 0x30303030 + ((n / 1_000) << 24) + ((n / 100 % 10) << 16) + ((n / 10 % 10) << 8) + (n % 10))
-            .toArray();
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{ (post|user|key) +}");
 
     private static final AtomicInteger UNUSED_KEY = new AtomicInteger();
-
-    private static final String AS_USER = "X-User-Id: " + USER + "\r\n";
-    private static final String FEED =
-            "/v1/likes?posts=" + String.join(",", Collections.nCopies(Traffic.PAGE_POSTS, POST));
 
     static final Protocol NO_OP = read("no-op", "/v1/ping", "");
     /** Each request comes from another address, so that no rate limit applies. */
     static final Protocol NO_OP_TLS = https(
             NO_OP.name, like -> "GET /v1/ping", "", (out, tap) -> ByteBufUtil.writeAscii(out, forwardedFor() + "\r\n"));
 
-    static final Protocol PAGE = read("page", FEED, AS_USER);
-    static final Protocol HTTP = taps(
-            "http", Wire.HTTP, "", like -> http(like ? "POST" : "DELETE", "/v1/posts/" + POST + "/likes", AS_USER));
+    static final Protocol PAGE = page(IdFormat.SHORT);
+    static final Protocol HTTP = http(IdFormat.SHORT);
     /** For traffic without unlikes. */
-    static final Protocol BATCH = batch();
+    static final Protocol BATCH = batch(IdFormat.SHORT);
 
     static final Protocol SADD = taps("sadd", Wire.RESP, "", like -> resp(like ? "SADD" : "SREM", POST, USER));
-    static final Protocol SQL = sql();
+
+    /** Reads the counts of a page and the user's likes among its posts, which have realistic ids. */
+    static final Protocol SQL_PAGE = sql(
+            "sql page",
+            List.of(Postgres.PAGE, Postgres.PAGE),
+            "{" + pagePosts(IdFormat.REALISTIC) + "}",
+            IdFormat.REALISTIC.user);
 
     /** Bytes with placeholders for ids. */
     static final class Template {
         private final byte[] bytes;
         private final int[] placeholders;
+        private final int[] lengths;
         private final BiConsumer<ByteBuf, Traffic.Tap> suffix;
 
         private Template(String text) {
@@ -77,6 +73,9 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
                     .results()
                     .mapToInt(MatchResult::start)
                     .toArray();
+            lengths = Arrays.stream(placeholders)
+                    .map(start -> text.indexOf('}', start) + 1 - start)
+                    .toArray();
         }
 
         boolean isEmpty() {
@@ -87,13 +86,13 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
         void write(ByteBuf out, Traffic traffic, Traffic.Tap tap) {
             int start = out.writerIndex();
             out.writeBytes(bytes);
-            for (int placeholder : placeholders) {
-                byte kind = bytes[placeholder + 2];
-                if (kind == 'p' && placeholder != placeholders[0]) {
+            for (int i = 0; i < placeholders.length; i++) {
+                byte kind = bytes[placeholders[i] + 2];
+                if (kind == 'p' && i > 0) {
                     traffic.draw(tap);
                 }
                 int number = kind == 'p' ? tap.post : kind == 'u' ? tap.user : UNUSED_KEY.getAndIncrement();
-                setDigits(out, start + placeholder, number);
+                IdFormat.fill(out, start + placeholders[i], lengths[i], number);
             }
             suffix.accept(out, tap);
         }
@@ -107,22 +106,22 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
         (tap.like ? like : unlike).write(out, traffic, tap);
     }
 
-    /**
-     * Encodes a number as twelve unique digits, which is the form of redis-benchmark's {@code __rand_int__}. Consecutive
-     * numbers are scattered, because sorted ids would favor a store.
-     */
-    static void setDigits(ByteBuf out, int index, int number) {
-        int mixed = number * 0x9E3779B1;
-        long value = Integer.toUnsignedLong((mixed ^ (mixed >>> 15)) * 0x9E3779B1);
-        out.setInt(index, DIGITS[(int) (value / 100_000_000)]);
-        out.setInt(index + 4, DIGITS[(int) (value / 10_000 % 10_000)]);
-        out.setInt(index + 8, DIGITS[(int) (value % 10_000)]);
+    static Protocol page(IdFormat ids) {
+        return read("page", "/v1/likes?posts=" + pagePosts(ids), asUser(ids));
     }
 
-    static String postId(int number) {
-        ByteBuf id = Unpooled.wrappedBuffer(POST.getBytes(StandardCharsets.US_ASCII));
-        setDigits(id, 1, number);
-        return id.toString(StandardCharsets.US_ASCII);
+    private static String pagePosts(IdFormat ids) {
+        return String.join(",", Collections.nCopies(Traffic.PAGE_POSTS, ids.post));
+    }
+
+    private static String asUser(IdFormat ids) {
+        return "X-User-Id: " + ids.user + "\r\n";
+    }
+
+    /** Returns single taps over plain HTTP. */
+    static Protocol http(IdFormat ids) {
+        String path = "/v1/posts/" + ids.post + "/likes";
+        return taps("http", Wire.HTTP, "", like -> http(like ? "POST" : "DELETE", path, asUser(ids)));
     }
 
     /** Returns likes over TLS with a token and a new idempotency key, for {@link Traffic#signedIn} traffic. */
@@ -173,9 +172,9 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
         return method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers + "\r\n";
     }
 
-    private static Protocol batch() {
-        String body =
-                ("{\"post\":\"" + POST + "\",\"user\":\"" + USER + "\",\"action\":\"like\"}\n").repeat(BATCH_TAPS);
+    static Protocol batch(IdFormat ids) {
+        String body = ("{\"post\":\"" + ids.post + "\",\"user\":\"" + ids.user + "\",\"action\":\"like\"}\n")
+                .repeat(BATCH_TAPS);
         String headers = "Content-Type: application/x-ndjson\r\nContent-Length: " + body.length() + "\r\n";
         Template request = new Template(http("POST", "/v1/likes:batch", headers) + body);
         return new Protocol("batch", Wire.BATCH, BATCH_TAPS, new Template(""), request, request);
@@ -187,15 +186,23 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
                 .collect(Collectors.joining("", "*" + words.length + "\r\n", ""));
     }
 
-    /** The handshake is Startup (version 3.0) and two Parse messages. A tap is Bind, Execute and Sync. */
-    private static Protocol sql() {
+    static Protocol sql(IdFormat ids) {
+        return sql("sql", List.of(Postgres.LIKE, Postgres.UNLIKE), ids.post, ids.user);
+    }
+
+    /**
+     * The handshake is Startup (version 3.0) and two Parse messages. A request is Bind, Execute and Sync.
+     *
+     * @param statements for a like and for an unlike, each with the two parameters
+     */
+    private static Protocol sql(String name, List<String> statements, String posts, String user) {
         String handshake = message("", "\0\3\0\0user\0postgres\0\0")
-                + message("P", "like\0" + Postgres.LIKE + "\0\0\0")
-                + message("P", "unlike\0" + Postgres.UNLIKE + "\0\0\0");
-        String parameters = "\0\0\0\2" + int32(POST.length()) + POST + int32(USER.length()) + USER + "\0\0";
+                + message("P", "like\0" + statements.get(0) + "\0\0\0")
+                + message("P", "unlike\0" + statements.get(1) + "\0\0\0");
+        String parameters = "\0\0\0\2" + int32(posts.length()) + posts + int32(user.length()) + user + "\0\0";
         String execute = message("E", "\0" + int32(0)) + message("S", "");
         return taps(
-                "sql",
+                name,
                 Wire.POSTGRES,
                 handshake,
                 like -> message("B", (like ? "\0like\0" : "\0unlike\0") + parameters) + execute);

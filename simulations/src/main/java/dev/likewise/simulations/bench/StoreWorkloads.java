@@ -11,6 +11,8 @@ final class StoreWorkloads {
     /** The suffix of the contender that a large store is compared with. */
     private static final String SMALL = "-small";
 
+    static final List<String> CONSTANT_UPKEEP = List.of("anti-entropy-interval=1ms", "audit-interval=1s");
+
     private static final String UPKEEP = "-upkeep";
     private static final String NO_UPKEEP = "-no-upkeep";
 
@@ -48,7 +50,7 @@ final class StoreWorkloads {
         for (Nodes nodes : store.start("")) {
             store.awaitBackgroundWork(nodes);
             comparison.check(nodes, store.contents());
-            Traffic pages = Traffic.feedPages(options.posts, likes / Traffic.LIKES_PER_READER);
+            Traffic pages = Traffic.feedPages(options.posts(), likes / Traffic.LIKES_PER_READER, IdFormat.SHORT);
             comparison.addContender(nodes.name(), nodes, nodes.load(Protocol.PAGE, pages, options.connections));
             comparison.addContender(
                     nodes.name() + " no-op", nodes, nodes.load(Protocol.NO_OP, pages, options.connections));
@@ -71,12 +73,12 @@ final class StoreWorkloads {
     private void upkeep(int likes) throws IOException {
         PreloadedStore store = store("", likes, withPeer("anti-entropy-interval=7d", "audit-interval=0ms"));
         Nodes off = store.start(NO_UPKEEP).get(0);
-        store.awaitPreload(off);
+        store.awaitBackgroundWork(off);
         Load ofOff = scattered(off, store);
         double rate = comparison.ceiling(off, ofOff) / 2;
-        Nodes on = store.start(UPKEEP, withPeer("anti-entropy-interval=1ms", "audit-interval=1s"))
+        Nodes on = store.start(UPKEEP, withPeer(CONSTANT_UPKEEP.toArray(String[]::new)))
                 .get(0);
-        store.awaitPreload(on);
+        store.awaitBackgroundWork(on);
         Load ofOn = scattered(on, store);
         // A compaction affects p99 more than upkeep does, so both must begin with the same data and without a backlog.
         testbed.fill(ofOn, Math.toIntExact(ofOff.traffic().total()));
@@ -118,14 +120,15 @@ final class StoreWorkloads {
     }
 
     private Load scattered(Nodes nodes, PreloadedStore store) {
-        return nodes.load(Protocol.SADD, Traffic.scattered(options.posts).after(store.contents()), options.connections);
+        return nodes.load(
+                Protocol.SADD, Traffic.scattered(options.posts()).after(store.contents()), options.connections);
     }
 
     void soak() throws IOException {
         PreloadedStore store = store("", options.likesOr(SOAK_LIKES));
         for (Nodes nodes : store.start("")) {
             store.awaitBackgroundWork(nodes);
-            Traffic traffic = Traffic.mixed(options.posts).after(store.contents());
+            Traffic traffic = Traffic.mixed(options.posts()).after(store.contents());
             Load load = nodes.load(Protocol.HTTP, traffic, options.connections);
             Load half = load.withRate(comparison.ceiling(nodes, load) / 2);
             Load probe = nodes.load(Protocol.NO_OP, Traffic.likes(1), PROBE_CONNECTIONS)
@@ -141,7 +144,8 @@ final class StoreWorkloads {
     }
 
     private PreloadedStore store(String suffix, int likes, Nodes.Topology topology) {
-        result.describe("store" + suffix, likes + " likes on " + options.posts + " posts at the start");
-        return new PreloadedStore(testbed, options, likes, topology);
+        PreloadedStore store = new PreloadedStore(testbed, options, likes, IdFormat.SHORT, topology);
+        result.describe("store" + suffix, store.description());
+        return store;
     }
 }

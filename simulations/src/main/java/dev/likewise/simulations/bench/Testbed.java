@@ -2,6 +2,7 @@ package dev.likewise.simulations.bench;
 
 import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.process.Command;
+import dev.likewise.simulations.process.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ final class Testbed implements AutoCloseable {
     private final Generator generator;
     private final Thread atExit = new Thread(this::cleanUp, "likewise-bench-exit");
     private IdentityProvider identityProvider;
+    private SlowDisk slowDisk;
     private boolean closed;
 
     Testbed(BenchOptions options, Consumer<String> progress) throws IOException {
@@ -56,6 +58,13 @@ final class Testbed implements AutoCloseable {
             identityProvider = new IdentityProvider(directory("identity"));
         }
         return identityProvider;
+    }
+
+    SlowDisk slowDisk() throws IOException {
+        if (slowDisk == null) {
+            slowDisk = new SlowDisk(directory("slow-disk"));
+        }
+        return slowDisk;
     }
 
     /** Prints a progress message. */

@@ -48,12 +48,14 @@ abstract class Traffic {
     private long failed;
     private long total;
     private Tokens tokens;
+    private IdFormat ids;
 
     Traffic(int posts) {
-        this(UNUSED_POST.getAndAdd(posts), posts);
+        this(UNUSED_POST.getAndAdd(posts), posts, IdFormat.SHORT);
     }
 
-    private Traffic(int firstPost, int posts) {
+    private Traffic(int firstPost, int posts, IdFormat ids) {
+        this.ids = ids;
         this.firstPost = firstPost;
         this.counts = new long[Math.min(posts, CHECKED_POSTS_MAX)];
     }
@@ -159,8 +161,8 @@ abstract class Traffic {
     }
 
     /** The data of a {@link PreloadedStore}: one user after the other likes {@link #LIKES_PER_READER} posts. */
-    static Traffic feedLikes(int posts) {
-        return new Traffic(0, posts) {
+    static Traffic feedLikes(int posts, IdFormat ids) {
+        return new Traffic(0, posts, ids) {
             private final int[] liked = new int[LIKES_PER_READER];
             private int drawn;
             private int user;
@@ -171,25 +173,31 @@ abstract class Traffic {
                 if (index == 0) {
                     user = newUser();
                 }
-                set(tap, zipf(posts, liked, index), user, 1);
+                set(tap, storedPost(posts, liked, index), user, 1);
             }
         };
     }
 
     /** The reads of the feed: each {@link #PAGE_POSTS} draws are one page. */
-    static Traffic feedPages(int posts, int readers) {
-        return new Traffic(0, 0) {
+    static Traffic feedPages(int posts, int readers, IdFormat ids) {
+        return new Traffic(0, 0, ids) {
             private final int[] page = new int[PAGE_POSTS];
 
             @Override
             void draw(Tap tap) {
-                set(tap, zipf(posts, page, tap.sequence % page.length), random.nextInt(readers), 0);
+                set(tap, storedPost(posts, page, tap.sequence % page.length), random.nextInt(readers), 0);
             }
         };
     }
 
-    /** Draws {@code group[index]} from a Zipf distribution (s = 1). The post differs from the group's earlier posts. */
-    final int zipf(int posts, int[] group, int index) {
+    /**
+     * Draws {@code group[index]}, which differs from the group's earlier posts. Posts with short ids follow a Zipf
+     * distribution (s = 1). Those with realistic ids are meant to miss the caches, and are uniform.
+     */
+    final int storedPost(int posts, int[] group, int index) {
+        if (ids == IdFormat.REALISTIC) {
+            return fromSlice(posts, group.length, index);
+        }
         int first;
         do {
             group[index] = (int) Math.pow(posts + 1, random.nextDouble()) - 1;
@@ -215,6 +223,7 @@ abstract class Traffic {
      * number of posts. Returns this traffic, whose expected counts then include the earlier ones.
      */
     final Traffic after(Traffic earlier) {
+        ids = earlier.ids;
         firstPost = earlier.firstPost;
         firstUser = earlier.firstUser + earlier.users;
         System.arraycopy(earlier.counts, 0, counts, 0, counts.length);
@@ -263,7 +272,7 @@ abstract class Traffic {
     /** Returns the ids of the posts that are checked. */
     final List<String> posts() {
         return IntStream.range(0, counts.length)
-                .mapToObj(post -> Protocol.postId(firstPost + post))
+                .mapToObj(post -> ids.postId(firstPost + post))
                 .toList();
     }
 

@@ -16,7 +16,7 @@ enum Workload {
     BATCH("batches of 1,000 likes of one post, replicated to another region"),
     FEED("pages of 20 posts for a user from a large store, compared with the no-op route"),
     SOAK("likes, repeats and unlikes in a large store at half the ceiling, beside a no-op"),
-    LARGE_STORE("scattered in a large store, compared with a small one or with --upkeep"),
+    LARGE_STORE("a large store, compared with a small one, with --upkeep, or on a --slow-disk with free reads"),
     CELLS("hot-post through a gateway over one cell and over two, compared with a node alone"),
     DEPLOYED("likes in all regions with TLS, tokens and idempotency keys, compared with a plain node"),
     APPLY_REMOTE("a region applies the likes of other regions, compared with its own pipelined likes"),

@@ -55,8 +55,19 @@ final class Workloads {
         this.stores = new StoreWorkloads(testbed, options, result, comparison);
     }
 
-    /** Returns one result, or one for each signature algorithm. */
+    /** Returns one result, or one for each signature algorithm or each part of a workload on the slow disk. */
     static List<Result> run(Workload workload, Testbed testbed, BenchOptions options) throws IOException {
+        List<Result> results = options.slowDisk
+                ? new SlowDiskWorkloads(testbed, options, workload).run()
+                : runVariants(workload, testbed, options);
+        options.with.stream()
+                .filter(peer -> !results.get(0).has(peer))
+                .forEach(peer -> testbed.log("skipping " + peer + ", which does not take part in " + workload.label()));
+        return results;
+    }
+
+    private static List<Result> runVariants(Workload workload, Testbed testbed, BenchOptions options)
+            throws IOException {
         List<Result> results = new ArrayList<>();
         boolean hasVariants = workload == Workload.SIGNED_IN;
         for (String algorithm : hasVariants ? List.of(ES256, RS256) : List.of(ES256)) {
@@ -64,9 +75,6 @@ final class Workloads {
             new Workloads(testbed, options, result).execute(workload, algorithm);
             results.add(result);
         }
-        options.with.stream()
-                .filter(peer -> !results.get(0).has(peer))
-                .forEach(peer -> testbed.log("skipping " + peer + ", which does not take part in " + workload.label()));
         return results;
     }
 
@@ -74,11 +82,11 @@ final class Workloads {
         switch (workload) {
             case SIGNED_IN -> signedIn(algorithm);
             case OVERLOAD -> overload(algorithm);
-            case SCATTERED -> sadd(() -> Traffic.scattered(options.posts), 1);
-            case SCATTERED_PIPELINED -> sadd(() -> Traffic.scattered(options.posts), PIPELINE_DEPTH);
+            case SCATTERED -> sadd(() -> Traffic.scattered(options.posts()), 1);
+            case SCATTERED_PIPELINED -> sadd(() -> Traffic.scattered(options.posts()), PIPELINE_DEPTH);
             case HOT_POST -> taps(() -> Traffic.likes(1));
             case SADD -> sadd(() -> Traffic.likes(1), 1);
-            case SKEWED -> taps(() -> Traffic.skewed(options.posts));
+            case SKEWED -> taps(() -> Traffic.skewed(options.posts()));
             case BATCH -> batch();
             case FEED -> stores.feed();
             case SOAK -> stores.soak();
@@ -185,7 +193,7 @@ final class Workloads {
     private void deployed(String algorithm) throws IOException {
         Tokens tokens = testbed.identityProvider().newUsers(algorithm);
         for (Nodes nodes : signedInNodes(options.otherRegions)) {
-            Traffic traffic = Traffic.sessions(options.posts).signedIn(tokens);
+            Traffic traffic = Traffic.sessions(options.posts()).signedIn(tokens);
             comparison.addContender(
                     nodes.name(), nodes, nodes.load(Protocol.signedIn(algorithm), traffic, options.connections));
         }
@@ -193,7 +201,7 @@ final class Workloads {
             comparison.addContender(
                     nodes.name(),
                     nodes,
-                    nodes.load(Protocol.HTTP, Traffic.sessions(options.posts), options.connections));
+                    nodes.load(Protocol.HTTP, Traffic.sessions(options.posts()), options.connections));
         }
     }
 
@@ -205,7 +213,7 @@ final class Workloads {
             settings.addAll(List.of("chaos=true", "acks=" + acks));
             for (Nodes nodes : testbed.nodes("-" + acks, new Nodes.Topology(options.nodes, 1, false, settings))) {
                 nodes.delayLinks(ROUND_TRIP);
-                Traffic traffic = Traffic.sessions(options.posts).signedIn(provider.newUsers(algorithm));
+                Traffic traffic = Traffic.sessions(options.posts()).signedIn(provider.newUsers(algorithm));
                 Load load = nodes.load(Protocol.signedIn(algorithm), traffic, connections);
                 comparison.addContender(nodes.name(), nodes, load.withRate(perSecond));
             }

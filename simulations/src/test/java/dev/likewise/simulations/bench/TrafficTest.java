@@ -43,7 +43,7 @@ class TrafficTest {
 
     @Test
     void eachTapOfFeedAndSessionsChangesALike() {
-        play(Traffic.feedLikes(1_000));
+        play(Traffic.feedLikes(1_000, IdFormat.SHORT));
         play(Traffic.sessions(100));
 
         assertThat(repeats).isZero();
@@ -51,9 +51,9 @@ class TrafficTest {
 
     @Test
     void laterTrafficAddsNewUsersToTheStoredPosts() {
-        play(Traffic.feedLikes(1_000));
-        List<Long> counts =
-                play(Traffic.likes(1_000).after(Traffic.feedLikes(1_000).skip(TAPS)));
+        play(Traffic.feedLikes(1_000, IdFormat.SHORT));
+        List<Long> counts = play(Traffic.likes(1_000)
+                .after(Traffic.feedLikes(1_000, IdFormat.SHORT).skip(TAPS)));
 
         assertThat(repeats).isZero();
         assertThat(counts.stream().mapToLong(Long::longValue).sum()).isEqualTo(2 * TAPS);
@@ -67,7 +67,7 @@ class TrafficTest {
         Traffic.Tap tap = new Traffic.Tap();
         for (int i = 0; i < TAPS; i++) {
             traffic.draw(tap);
-            Set<Integer> users = likers.get(Protocol.postId(tap.post));
+            Set<Integer> users = likers.get(IdFormat.SHORT.postId(tap.post));
             boolean changed = tap.like ? users.add(tap.user) : users.remove(tap.user);
             unlikes += tap.like ? 0 : 1;
             repeats += changed ? 0 : 1;

@@ -97,7 +97,6 @@ final class Nodes implements Server {
         }
         measured = List.copyOf(topology.measuresAll() ? all : all.subList(0, topology.siblings()));
         start(all);
-        awaitReplication();
         description = all.get(0).admin().status().value().version() + commit(checkout) + ", " + all.size()
                 + " node(s), " + String.join(" ", flags(all.get(0).process(), topology));
     }
@@ -156,6 +155,15 @@ final class Nodes implements Server {
             });
         }
         nodes.forEach(node -> node.process().awaitReady());
+        awaitReplication();
+        polling().until(() -> {
+            for (Node node : nodes) {
+                if (metric(node, "likewise_writable") == 0) {
+                    return false;
+                }
+            }
+            return true;
+        });
     }
 
     /** Runs a task while all nodes are stopped by SIGSTOP, so that their background work does not disturb it. */
@@ -174,7 +182,12 @@ final class Nodes implements Server {
 
     /** Returns a metric of the first node, summed over its labels. */
     double metric(String metric) throws IOException {
-        try (InputStream in = URI.create(adminUrl() + "/metrics").toURL().openStream()) {
+        return metric(all.get(0), metric);
+    }
+
+    private static double metric(Node node, String metric) throws IOException {
+        try (InputStream in =
+                URI.create(node.process().adminUrl() + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))
@@ -183,12 +196,8 @@ final class Nodes implements Server {
         }
     }
 
-    /**
-     * Stops the measured nodes gracefully, starts them again, and waits until they are ready and linked.
-     *
-     * @return the {@link System#nanoTime} of the start
-     */
-    long restart() throws IOException {
+    /** Stops the measured nodes gracefully, until {@link #startAgain}. */
+    void stopMeasured() throws IOException {
         try {
             for (Node node : measured) {
                 node.process().stop();
@@ -197,10 +206,11 @@ final class Nodes implements Server {
             Thread.currentThread().interrupt();
             throw new IOException("the benchmark was stopped", e);
         }
-        long started = System.nanoTime();
+    }
+
+    /** Starts the measured nodes, and waits until they accept writes. */
+    void startAgain() throws IOException {
         start(measured);
-        awaitReplication();
-        return started;
     }
 
     /** Stops all nodes gracefully, and permanently. */

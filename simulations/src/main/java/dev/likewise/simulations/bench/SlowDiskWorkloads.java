@@ -190,8 +190,10 @@ final class SlowDiskWorkloads {
     /** Restarts the measured region, and runs a load for {@code --warm-up}. The times count from the new start. */
     private Map<String, Double> restart(Nodes nodes, Load load, double steady) throws IOException {
         Map<String, Double> metrics = new LinkedHashMap<>();
+        nodes.stopMeasured();
         long reads = disk.reads();
-        long started = nodes.restart();
+        long started = System.nanoTime();
+        nodes.startAgain();
         metrics.put("ready_seconds", secondsSince(started));
         metrics.put("disk_reads_until_ready", (double) (disk.reads() - reads));
         double fullSpeed = Double.NaN;

@@ -3,8 +3,6 @@ package dev.likewise.crdt;
 import static dev.likewise.crdt.Relation.Access.AUTHORIZED;
 import static dev.likewise.crdt.Relation.Access.END_USER;
 import static dev.likewise.crdt.Relation.Access.INTERNAL;
-import static dev.likewise.crdt.Relation.Density.DENSE;
-import static dev.likewise.crdt.Relation.Density.SPARSE;
 import static dev.likewise.crdt.Relation.ErasureRule.BY_KEY;
 import static dev.likewise.crdt.Relation.ErasureRule.CASCADE;
 import static dev.likewise.crdt.Relation.ErasureRule.DERIVED;
@@ -77,74 +75,73 @@ public final class Relation implements Comparable<Relation> {
     private static final String NOT_EXPORTED = "";
     private static final Relation[] BY_ID = new Relation[MAX + 1];
 
-    // The columns: id, subject, element, payload, placement, density, access, erasure, record type in exports, label.
+    // The columns: id, subject, element, payload, placement, access, erasure, record type in exports, label.
 
     /** The user likes the post. The register's kind is the reaction. */
-    public static final Relation LIKE = row(1, POST, USER, KIND, BY_ELEMENT, DENSE, END_USER, BY_KEY, "like", "likes");
+    public static final Relation LIKE = row(1, POST, USER, KIND, BY_ELEMENT, END_USER, BY_KEY, "like", "likes");
 
     /** The user wrote the post. If a post has several authors, the newest register wins. */
     public static final Relation AUTHOR =
-            row(2, POST, USER, STAMP, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "author", "authors");
+            row(2, POST, USER, STAMP, FIRST_CELL, AUTHORIZED, BY_KEY, "author", "authors");
 
     /** The post's author hides its count. */
     public static final Relation HIDES_COUNT =
-            row(3, POST, SINGLETON, STAMP, FIRST_CELL, SPARSE, AUTHORIZED, BY_KEY, "hide_count", "hidden count");
+            row(3, POST, SINGLETON, STAMP, FIRST_CELL, AUTHORIZED, BY_KEY, "hide_count", "hidden count");
 
     /** The user has chosen to see no counts. */
     public static final Relation HIDES_COUNTS =
-            row(4, USER, SINGLETON, STAMP, BY_SUBJECT, SPARSE, AUTHORIZED, BY_KEY, "hide_counts", "hidden counts");
+            row(4, USER, SINGLETON, STAMP, BY_SUBJECT, AUTHORIZED, BY_KEY, "hide_counts", "hidden counts");
 
     /** An open erasure request, or the proof of a completed one (ADR 0028). */
     public static final Relation ERASURE =
-            row(5, OPAQUE, OPAQUE, STAMP, EVERY_CELL, DENSE, INTERNAL, RETAINED, "erased", "erasures");
+            row(5, OPAQUE, OPAQUE, STAMP, EVERY_CELL, INTERNAL, RETAINED, "erased", "erasures");
 
     /** Has no registers. Its counters keep the last values of purged counters, under a hash of their subject. */
     public static final Relation PURGED_ENTRY =
-            row(6, OPAQUE, OPAQUE, NONE, EVERY_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "purged entries");
+            row(6, OPAQUE, OPAQUE, NONE, EVERY_CELL, INTERNAL, RETAINED, NOT_EXPORTED, "purged entries");
 
     /** The account with this hash has adopted the visitor. The oldest register wins. */
     public static final Relation ADOPTED_BY =
-            row(7, USER, OPAQUE, STAMP, BY_SUBJECT, DENSE, INTERNAL, BY_KEY, "adopted", "adoptions");
+            row(7, USER, OPAQUE, STAMP, BY_SUBJECT, INTERNAL, BY_KEY, "adopted", "adoptions");
 
     /** A {@link Comment} under the post. */
     public static final Relation COMMENT =
-            row(8, POST, COMMENT_ID, BODY, FIRST_CELL, DENSE, END_USER, CASCADE, "comment", "comments");
+            row(8, POST, COMMENT_ID, BODY, FIRST_CELL, END_USER, CASCADE, "comment", "comments");
 
     /** A {@link Comment} under another comment. */
     public static final Relation REPLY =
-            row(9, COMMENT_ID, COMMENT_ID, BODY, FIRST_CELL, DENSE, END_USER, CASCADE, "comment", "replies");
+            row(9, COMMENT_ID, COMMENT_ID, BODY, FIRST_CELL, END_USER, CASCADE, "comment", "replies");
 
     /** The user wrote a text that is stored for the comment: the comment itself, or a {@link ReportedText}. */
     public static final Relation WROTE =
-            row(10, COMMENT_ID, USER, NONE, FIRST_CELL, DENSE, INTERNAL, DERIVED, NOT_EXPORTED, "texts by author");
+            row(10, COMMENT_ID, USER, NONE, FIRST_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "texts by author");
 
     /** The comment is shown at the top of the first page, for as long as it is visible. */
     public static final Relation PINNED =
-            row(11, POST, COMMENT_ID, NONE, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "pin", "pins");
+            row(11, POST, COMMENT_ID, NONE, FIRST_CELL, AUTHORIZED, WITH_TEXT, "pin", "pins");
 
     /** The body holds the post's settings for comments. */
-    public static final Relation COMMENT_SETTINGS = row(
-            12, POST, SINGLETON, BODY, FIRST_CELL, SPARSE, AUTHORIZED, BY_KEY, "comment_settings", "comment settings");
+    public static final Relation COMMENT_SETTINGS =
+            row(12, POST, SINGLETON, BODY, FIRST_CELL, AUTHORIZED, BY_KEY, "comment_settings", "comment settings");
 
     /** The body holds the words that an author hides under their posts. */
     public static final Relation HIDDEN_WORDS =
-            row(13, USER, SINGLETON, BODY, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "hidden_words", "hidden words");
+            row(13, USER, SINGLETON, BODY, FIRST_CELL, AUTHORIZED, BY_KEY, "hidden_words", "hidden words");
 
     /** The element is hidden from the subject, and from everybody under the subject's posts (ADR 0053). */
-    public static final Relation BLOCKS =
-            row(14, USER, USER, NONE, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "block", "blocks");
+    public static final Relation BLOCKS = row(14, USER, USER, NONE, FIRST_CELL, AUTHORIZED, BY_KEY, "block", "blocks");
 
     /** The element's comments on the subject's posts need approval. */
     public static final Relation RESTRICTS =
-            row(15, USER, USER, NONE, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "restrict", "restrictions");
+            row(15, USER, USER, NONE, FIRST_CELL, AUTHORIZED, BY_KEY, "restrict", "restrictions");
 
     /** The user has reported the comment. The body is a {@link CommentReport}. */
     public static final Relation REPORT =
-            row(16, COMMENT_ID, USER, BODY, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "report", "reports");
+            row(16, COMMENT_ID, USER, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "report", "reports");
 
     /** The comment is in the moderation queue, because it awaits a verdict or has a {@link ReportedText}. */
     public static final Relation QUEUE =
-            row(17, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, DENSE, INTERNAL, DERIVED, NOT_EXPORTED, "queue entries");
+            row(17, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "queue entries");
 
     /**
      * The body is an unranked sketch of some of the post's viewers, who are the union of all present sketches
@@ -154,23 +151,22 @@ public final class Relation implements Comparable<Relation> {
      * must use {@link RegisterKey#importedSketch} and omit tombstones.
      */
     public static final Relation VIEWERS =
-            row(20, POST, OPAQUE, BODY, EVERY_CELL, DENSE, INTERNAL, BY_KEY, "viewers", "sketches of viewers");
+            row(20, POST, OPAQUE, BODY, EVERY_CELL, INTERNAL, BY_KEY, "viewers", "sketches of viewers");
 
     /** The body is a {@link ReportedText}, and the element is the version of that text. */
-    public static final Relation REPORTED_TEXT = row(
-            22, COMMENT_ID, OPAQUE, BODY, FIRST_CELL, DENSE, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
+    public static final Relation REPORTED_TEXT =
+            row(22, COMMENT_ID, OPAQUE, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
 
     /** The user likes the comment or reply. */
     public static final Relation COMMENT_LIKE =
-            row(23, COMMENT_ID, USER, KIND, FIRST_CELL, DENSE, END_USER, BY_KEY, "comment_like", "comment likes");
+            row(23, COMMENT_ID, USER, KIND, FIRST_CELL, END_USER, BY_KEY, "comment_like", "comment likes");
 
     /** The user may not take part in any discussion. The body holds the end of the ban, if it has one. */
-    public static final Relation BAN =
-            row(24, USER, SINGLETON, BODY, FIRST_CELL, DENSE, AUTHORIZED, BY_KEY, "ban", "bans");
+    public static final Relation BAN = row(24, USER, SINGLETON, BODY, FIRST_CELL, AUTHORIZED, BY_KEY, "ban", "bans");
 
     /** The comment is not deleted. Its entry is dated by when its text was written. */
     public static final Relation RECENT =
-            row(25, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, DENSE, INTERNAL, DERIVED, NOT_EXPORTED, "recent comments");
+            row(25, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "recent comments");
 
     private static final List<Relation> KNOWN =
             Arrays.stream(BY_ID).filter(Objects::nonNull).toList();
@@ -179,7 +175,7 @@ public final class Relation implements Comparable<Relation> {
         // A newer version may send relations that this one does not know. They are stored and relayed unchanged.
         for (int id = 1; id <= MAX; id++) {
             if (BY_ID[id] == null) {
-                row(id, OPAQUE, OPAQUE, BODY, FIRST_CELL, DENSE, INTERNAL, RETAINED, NOT_EXPORTED, "relation " + id);
+                row(id, OPAQUE, OPAQUE, BODY, FIRST_CELL, INTERNAL, RETAINED, NOT_EXPORTED, "relation " + id);
             }
         }
     }
@@ -225,13 +221,6 @@ public final class Relation implements Comparable<Relation> {
         EVERY_CELL
     }
 
-    /** How many subjects have a register. */
-    public enum Density {
-        DENSE,
-        /** Few do, although every count read checks for one. The store keeps a bitmap of them in memory. */
-        SPARSE
-    }
-
     /** Who may write a register through the public API. */
     public enum Access {
         /** Any end user, subject to the limits on new posts and to the filter hook. */
@@ -263,7 +252,6 @@ public final class Relation implements Comparable<Relation> {
     private final IdType element;
     private final Payload payload;
     private final Placement placement;
-    private final Density density;
     private final Access access;
     private final ErasureRule erasure;
     private final String recordType;
@@ -276,7 +264,6 @@ public final class Relation implements Comparable<Relation> {
             IdType element,
             Payload payload,
             Placement placement,
-            Density density,
             Access access,
             ErasureRule erasure,
             String recordType,
@@ -288,7 +275,6 @@ public final class Relation implements Comparable<Relation> {
         this.element = element;
         this.payload = payload;
         this.placement = placement;
-        this.density = density;
         this.access = access;
         this.erasure = erasure;
         this.recordType = recordType;
@@ -301,7 +287,6 @@ public final class Relation implements Comparable<Relation> {
             IdType element,
             Payload payload,
             Placement placement,
-            Density density,
             Access access,
             ErasureRule erasure,
             String recordType,
@@ -312,8 +297,7 @@ public final class Relation implements Comparable<Relation> {
         if (erasure == RETAINED && (subject.isErasable() || element.isErasable())) {
             throw new IllegalStateException("relation " + id + " names a user, post or comment, but is never erased");
         }
-        BY_ID[id] =
-                new Relation(id, "", subject, element, payload, placement, density, access, erasure, recordType, label);
+        BY_ID[id] = new Relation(id, "", subject, element, payload, placement, access, erasure, recordType, label);
         return BY_ID[id];
     }
 
@@ -365,17 +349,7 @@ public final class Relation implements Comparable<Relation> {
                     throw new IllegalArgumentException("relation: not a name (expected: 1 to 32 of the letters a-z)");
                 }
                 relation = new Relation(
-                        id,
-                        name,
-                        target,
-                        USER,
-                        NONE,
-                        BY_ELEMENT,
-                        DENSE,
-                        END_USER,
-                        BY_KEY,
-                        NAMED_RECORD_PREFIX + name,
-                        name);
+                        id, name, target, USER, NONE, BY_ELEMENT, END_USER, BY_KEY, NAMED_RECORD_PREFIX + name, name);
                 // A put alone would keep the key of a collected instance, and the new entry would disappear with it.
                 NAMED.remove(key);
                 NAMED.put(relation.idAndName, new WeakReference<>(relation));
@@ -431,10 +405,6 @@ public final class Relation implements Comparable<Relation> {
 
     public Placement placement() {
         return placement;
-    }
-
-    public boolean isSparse() {
-        return density == SPARSE;
     }
 
     public Access access() {

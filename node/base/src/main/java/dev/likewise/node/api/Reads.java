@@ -39,8 +39,10 @@ public interface Reads {
     PnVector storedEntries(Subject subject);
 
     /**
-     * Hints that the subjects of these posts in these relations will be read next, so that a gateway can fetch them all
-     * at once. Never blocks.
+     * Hints that the subjects of these posts in these relations will be read next, so that a node can read them
+     * from its disk, and a gateway from its cells, all at once. On a node, this blocks until they are in memory.
+     *
+     * @param relations the first is certain to be read, and the others may be
      */
     default void prefetch(List<String> posts, Relation... relations) {}
 

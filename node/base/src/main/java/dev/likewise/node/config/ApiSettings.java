@@ -273,7 +273,7 @@ public record ApiSettings(
             @Setting(
                     name = "read-threads",
                     agree = LOCAL,
-                    value = "as many as processors, at least 4",
+                    value = "twice as many as processors, at least 16",
                     range = "1 to 256",
                     fixed = true)
             int readThreads,

@@ -59,7 +59,7 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
                 "connections-max", (long) MemoryShares.connections(false),
                 "writers", Math.min(256, Math.max(1, processors / 2)),
                 "event-loops", Math.min(256, processors),
-                "read-threads", Math.min(256, Math.max(4, processors)));
+                "read-threads", Math.min(256, Math.max(16, 2 * processors)));
     }
 
     /** Returns the settings of a section and its nested sections, in declaration order. */

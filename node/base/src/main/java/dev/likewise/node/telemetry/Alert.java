@@ -284,6 +284,13 @@ public enum Alert {
             DAMAGED,
             "The node rejects writes, and keeps its files.",
             "It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."),
+    DISK_READ_STALLED(
+            CRITICAL,
+            ZERO,
+            "{} has been waiting for a disk read for {}",
+            UNKNOWN,
+            "Requests and replication that need the disk wait, while cached posts are still served.",
+            "Move clients to another node, and check whether the disk is throttled or failing."),
     VERIFICATION_OVERDUE(
             WARNING,
             ofMinutes(15),

@@ -78,11 +78,6 @@ final class MemoryOnlyReads implements Reads {
     }
 
     @Override
-    public void prefetch(List<String> posts, Relation... relations) {
-        reads.prefetch(posts, relations);
-    }
-
-    @Override
     public void follow(Watched topic, String id, boolean subscribe) {
         reads.follow(topic, id, subscribe);
     }

@@ -211,6 +211,11 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
         out.counter("likewise_rocksdb_reads_total", "Lookups and scans that reached RocksDB.")
                 .is(load.reads());
         out.counter(
+                        "likewise_rocksdb_file_reads_total",
+                        "Reads from table files, including those of compactions and those that the page cache serves.")
+                .is(load.fileReads());
+        out.cache("blocks", load.blockHits(), load.blockMisses());
+        out.counter(
                         "likewise_rocksdb_written_rows_total",
                         "Rows written or deleted, including those that await their write-back.")
                 .is(load.writtenRows());

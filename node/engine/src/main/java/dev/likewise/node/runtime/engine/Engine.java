@@ -39,6 +39,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,8 +109,10 @@ public final class Engine implements Monitored {
 
         groupCommit = new GroupCommit(views, counters, ownedRange, lifecycle, listeners);
         pauseWorker = supervisor.worker("pauses");
-        Writer.Context context =
-                new Writer.Context(settings, self, clock, pauses, recovery, views, groupCommit, ownedRange);
+        Supplier<Prefetch> newPrefetch =
+                () -> new Prefetch(self, recovery.current().store(), counters);
+        Writer.Context context = new Writer.Context(
+                settings, self, clock, pauses, recovery, views, groupCommit, ownedRange, newPrefetch);
         int writerCount = Math.min(settings.writers(), placement.shards());
         for (int i = 0; i < writerCount; i++) {
             int first = i;
@@ -121,7 +124,15 @@ public final class Engine implements Monitored {
         }
         writerWorker = supervisor.worker("writer", writerCount);
         reads = new NodeReads(self, placement, recovery, views, groupCommit::watch, counters);
-        writes = new LocalWrites(placement, writers, lifecycle, ownedRange, pauses, counters);
+        writes = new LocalWrites(
+                placement,
+                writers,
+                lifecycle,
+                ownedRange,
+                pauses,
+                counters,
+                newPrefetch,
+                new WaitingWrites(clock::nanos));
     }
 
     /**
@@ -458,6 +469,7 @@ public final class Engine implements Monitored {
         out.gauge("likewise_mailbox_inputs", "Writes and peer messages that are waiting for a writer thread.")
                 .is(waitingInputs());
         counters.writeMetrics(out);
+        recovery.current().store().diskReads().writeMetrics(out);
         views.writeMetrics(out);
         faults.writeMetrics(out);
     }
@@ -466,5 +478,6 @@ public final class Engine implements Monitored {
     public void checkHealth(HealthCheck check) {
         faults.checkHealth(check);
         counters.checkHealth(check);
+        recovery.current().store().diskReads().checkHealth(check);
     }
 }

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -28,8 +29,12 @@ final class EngineCounters implements Monitored {
     final LongAdder writesShed = new LongAdder();
     final LongAdder commits = new LongAdder();
     final LongAdder syncs = new LongAdder();
-    final LongAdder countHits = new LongAdder();
+    final LongAdder countLookups = new LongAdder();
     final LongAdder countMisses = new LongAdder();
+
+    /** A prefetch counts a miss before its lookup is counted, which must not make the hits decrease. */
+    private final AtomicLong countHits = new AtomicLong();
+
     private final LongAdder toggles = new LongAdder();
     private final LongAdder corrections = new LongAdder();
     private final LongAdder snapshotsServed = new LongAdder();
@@ -99,7 +104,8 @@ final class EngineCounters implements Monitored {
 
     @Override
     public void writeMetrics(MetricWriter out) {
-        out.cache("counts", countHits.sum(), countMisses.sum());
+        long misses = countMisses.sum();
+        out.cache("counts", countHits.accumulateAndGet(countLookups.sum() - misses, Math::max), misses);
         out.counter("likewise_toggles_total", "Taps that reversed the same user's earlier tap on the same post.")
                 .is(toggles.sum());
         MetricWriter.Metric taps =

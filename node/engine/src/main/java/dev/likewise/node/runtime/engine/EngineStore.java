@@ -32,6 +32,9 @@ public interface EngineStore extends NodeStore {
         return false;
     }
 
+    /** Returns the threads that read this store's disk concurrently. */
+    DiskReads diskReads();
+
     /** See {@link dev.likewise.node.api.Reads#possibleElements}. */
     default List<String> possibleElements(Subject subject, List<String> elements) {
         return elements;

@@ -6,14 +6,17 @@ import dev.likewise.node.api.PauseWatch;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Writes;
+import dev.likewise.node.runtime.engine.DiskReads.Waiter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * The entry point of the write path: puts each write into the mailbox of the writer that owns its shard. Thread-safe.
+ * The entry point of the write path: puts each write into the mailbox of the writer that owns its shard, once the rows
+ * that it reads are in memory. Thread-safe.
  */
 public final class LocalWrites implements Writes {
     private final ShardPlacement placement;
@@ -22,6 +25,8 @@ public final class LocalWrites implements Writes {
     private final OwnedRange ownedRange;
     private final PauseWatch pauses;
     private final EngineCounters counters;
+    private final Supplier<Prefetch> newPrefetch;
+    private final WaitingWrites waiting;
 
     LocalWrites(
             ShardPlacement placement,
@@ -29,7 +34,11 @@ public final class LocalWrites implements Writes {
             Lifecycle lifecycle,
             OwnedRange ownedRange,
             PauseWatch pauses,
-            EngineCounters counters) {
+            EngineCounters counters,
+            Supplier<Prefetch> newPrefetch,
+            WaitingWrites waiting) {
+        this.newPrefetch = newPrefetch;
+        this.waiting = waiting;
         this.placement = placement;
         this.writers = writers;
         this.lifecycle = lifecycle;
@@ -64,7 +73,11 @@ public final class LocalWrites implements Writes {
                     .add(new Mailbox.ShardInput(shard, write));
             accepted++;
         }
-        groups.forEach(Writer::putWrites);
+        groups.forEach((writer, group) -> {
+            Prefetch rows = newPrefetch.get();
+            group.forEach(rows::add);
+            enqueue(group, false, rows, () -> writer.putWrites(group));
+        });
         return accepted;
     }
 
@@ -94,7 +107,10 @@ public final class LocalWrites implements Writes {
         }
         int shard = placement.shardOf(write.key());
         Writer writer = writerOf(shard);
-        if (single && writer.isOverloaded()) {
+        Mailbox.ShardInput input = new Mailbox.ShardInput(shard, write);
+        List<Mailbox.ShardInput> group = List.of(input);
+        Prefetch rows = newPrefetch.get().add(input);
+        if (single && (writer.isOverloaded() || (mustWait(group, rows) && waiting.isOverloaded()))) {
             counters.writesShed.increment();
             return SubmitResult.OVERLOADED;
         }
@@ -102,13 +118,20 @@ public final class LocalWrites implements Writes {
             return SubmitResult.OVERLOADED;
         }
         write.markSubmitted();
-        Mailbox.ShardInput input = new Mailbox.ShardInput(shard, write);
-        if (single) {
-            writer.putWrite(input);
-        } else {
-            writer.putWrites(List.of(input));
-        }
+        enqueue(group, single, rows, single ? () -> writer.putWrite(input) : () -> writer.putWrites(group));
         return SubmitResult.ACCEPTED;
+    }
+
+    private boolean mustWait(List<Mailbox.ShardInput> group, Prefetch rows) {
+        return !rows.isEmpty() || waiting.hasPredecessor(group);
+    }
+
+    private void enqueue(List<Mailbox.ShardInput> group, boolean single, Prefetch rows, Runnable put) {
+        if (mustWait(group, rows)) {
+            waiting.add(group, single, rows.start(single ? Waiter.WRITE : Waiter.BULK_WRITE), put);
+        } else {
+            put.run();
+        }
     }
 
     /**

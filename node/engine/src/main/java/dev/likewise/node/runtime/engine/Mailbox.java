@@ -6,11 +6,15 @@ import dev.likewise.node.budget.DelayLimit;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.wire.Message;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jctools.queues.MessagePassingQueue;
 import org.jctools.queues.varhandle.MpscUnboundedVarHandleArrayQueue;
@@ -28,6 +32,9 @@ import org.jctools.queues.varhandle.MpscUnboundedVarHandleArrayQueue;
  * </ul>
  *
  * <p>Each queue has its own share of a step, so a flood of writes cannot starve replication, or vice versa.
+ *
+ * <p>Writes arrive with their rows in memory. The rows of deltas are {@linkplain Prefetch prefetched} here, shortly before
+ * their turn, because a peer may have sent more of them than the caches hold.
  */
 final class Mailbox {
     private static final int CHUNK_SIZE = 1_024;
@@ -36,11 +43,14 @@ final class Mailbox {
     /** This many writes are worth a step, so they do not wait for the end of a long turn of their event loop. */
     private static final int WAKING_WRITES = 128;
 
+    /** The size of the deltas in one queue whose rows are loaded ahead. These are about a thousand likes. */
+    private static final int PREFETCHED_BYTES = 64 << 10;
+
     private record WriteGroup(List<ShardInput> writes, boolean single, long queuedNanos) {}
 
     private final MessagePassingQueue<WriteGroup> writeGroups = new MpscUnboundedVarHandleArrayQueue<>(CHUNK_SIZE);
-    private final MessagePassingQueue<ShardInput> fromPeers = new MpscUnboundedVarHandleArrayQueue<>(CHUNK_SIZE);
-    private final MessagePassingQueue<ShardInput> urgent = new MpscUnboundedVarHandleArrayQueue<>(URGENT_CHUNK_SIZE);
+    private final PeerQueue fromPeers = new PeerQueue(CHUNK_SIZE);
+    private final PeerQueue urgent = new PeerQueue(URGENT_CHUNK_SIZE);
     private final AtomicInteger queuedWrites = new AtomicInteger();
     private final AtomicInteger queuedSingleWrites = new AtomicInteger();
     private final AtomicLong deltaBytes = new AtomicLong();
@@ -48,6 +58,7 @@ final class Mailbox {
     private final int capacity;
     private final ReplicaId self;
     private final LongSupplier nanos;
+    private final Function<ShardInput, CompletableFuture<Void>> prefetch;
 
     /** A short queue fits into the next step, so its writes wait for the disk rather than for each other. */
     private final DelayLimit delay = new DelayLimit(DelayLimit.SHORT_QUEUE);
@@ -56,8 +67,15 @@ final class Mailbox {
      * @param capacity the maximum number of queued writes
      * @param nanos a monotonic clock
      * @param wakeup signaled after each input
+     * @param prefetch starts to load the rows of an input from a peer; called by the writer
      */
-    Mailbox(ReplicaId self, int capacity, LongSupplier nanos, Wakeup wakeup) {
+    Mailbox(
+            ReplicaId self,
+            int capacity,
+            LongSupplier nanos,
+            Wakeup wakeup,
+            Function<ShardInput, CompletableFuture<Void>> prefetch) {
+        this.prefetch = prefetch;
         this.self = self;
         this.capacity = capacity;
         this.nanos = nanos;
@@ -98,7 +116,7 @@ final class Mailbox {
     /** Adds an input other than a write. Never blocks or fails. */
     void put(ShardInput next) {
         deltaBytes.addAndGet(next.deltaBytes());
-        (next.isUrgentAt(self) ? urgent : fromPeers).offer(next);
+        (next.isUrgentAt(self) ? urgent : fromPeers).add(next);
         wakeup.signal();
     }
 
@@ -127,32 +145,16 @@ final class Mailbox {
     }
 
     /**
-     * Removes urgent messages until either limit is reached, but at least one if there is any. Called only by the
-     * writer.
+     * Removes urgent messages until either limit is reached, but at least one if the first is ready. Called only by
+     * the writer.
      */
     void drainUrgent(Consumer<ShardInput> consumer, int limit, int limitBytes) {
-        drain(urgent, consumer, limit, limitBytes);
+        urgent.drain(consumer, limit, limitBytes);
     }
 
     /** Like {@link #drainUrgent}, but for all other inputs from peers. */
     void drainFromPeers(Consumer<ShardInput> consumer, int limit, int limitBytes) {
-        drain(fromPeers, consumer, limit, limitBytes);
-    }
-
-    private void drain(
-            MessagePassingQueue<ShardInput> queue, Consumer<ShardInput> consumer, int limit, int limitBytes) {
-        long bytes = 0;
-        for (int i = 0; i < limit && bytes < limitBytes; i++) {
-            ShardInput next = queue.poll();
-            if (next == null) {
-                break;
-            }
-            bytes += next.deltaBytes();
-            consumer.accept(next);
-        }
-        if (bytes > 0) {
-            deltaBytes.addAndGet(-bytes);
-        }
+        fromPeers.drain(consumer, limit, limitBytes);
     }
 
     /** Returns the size of the queued messages from peers. */
@@ -161,12 +163,22 @@ final class Mailbox {
     }
 
     boolean isEmpty() {
-        return hasNoPriorityInput() && fromPeers.isEmpty();
+        return writeGroups.isEmpty() && urgent.size.get() == 0 && fromPeers.size.get() == 0;
     }
 
-    /** Returns whether no write and no urgent message is queued. */
+    /** Returns whether deltas are queued, and draining them would make progress. Called only by the writer. */
+    boolean hasReadyDeltas() {
+        return deltaBytes() > 0 && (urgent.isReady() || fromPeers.isReady());
+    }
+
+    /** Returns whether the mailbox is empty, or all its inputs wait for the disk. Called only by the writer. */
+    boolean hasNoReadyInput() {
+        return hasNoPriorityInput() && !fromPeers.isReady();
+    }
+
+    /** Like {@link #hasNoReadyInput}, for the writes and the urgent messages. */
     boolean hasNoPriorityInput() {
-        return writeGroups.isEmpty() && urgent.isEmpty();
+        return writeGroups.isEmpty() && !urgent.isReady();
     }
 
     /** Returns the approximate number of queued writes. */
@@ -176,7 +188,65 @@ final class Mailbox {
 
     /** Returns the approximate number of queued inputs. */
     int size() {
-        return queuedWrites.get() + fromPeers.size() + urgent.size();
+        return queuedWrites.get() + fromPeers.size.get() + urgent.size.get();
+    }
+
+    private record Loading(ShardInput input, int bytes, CompletableFuture<Void> loaded) {}
+
+    /** A FIFO queue whose first inputs are being prefetched. An input leaves it once its rows are in memory. */
+    private final class PeerQueue {
+        private final MessagePassingQueue<ShardInput> arrived;
+        private final AtomicInteger size = new AtomicInteger();
+
+        // Confined to the writer's thread.
+        private final Queue<Loading> loading = new ArrayDeque<>();
+        private long loadingBytes;
+
+        PeerQueue(int chunkSize) {
+            arrived = new MpscUnboundedVarHandleArrayQueue<>(chunkSize);
+        }
+
+        void add(ShardInput next) {
+            size.incrementAndGet();
+            arrived.offer(next);
+        }
+
+        boolean isReady() {
+            return isFirstLoaded() || mayPrefetch();
+        }
+
+        private boolean isFirstLoaded() {
+            return !loading.isEmpty() && loading.element().loaded().isDone();
+        }
+
+        private boolean mayPrefetch() {
+            return loadingBytes < PREFETCHED_BYTES && !arrived.isEmpty();
+        }
+
+        void drain(Consumer<ShardInput> consumer, int limit, int limitBytes) {
+            prefetchMore();
+            long bytes = 0;
+            for (int i = 0; i < limit && bytes < limitBytes && isFirstLoaded(); i++) {
+                Loading next = loading.remove();
+                bytes += next.bytes();
+                loadingBytes -= next.bytes();
+                deltaBytes.addAndGet(-next.bytes());
+                size.decrementAndGet();
+                consumer.accept(next.input());
+                // The next rows load while the writer steps.
+                prefetchMore();
+            }
+        }
+
+        private void prefetchMore() {
+            while (mayPrefetch()) {
+                ShardInput next = arrived.poll();
+                Loading started = new Loading(next, next.deltaBytes(), prefetch.apply(next));
+                loading.add(started);
+                loadingBytes += started.bytes();
+                started.loaded().thenRun(wakeup::signal);
+            }
+        }
     }
 
     /** An input and the shard that it is addressed to. */

@@ -13,6 +13,7 @@ import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.runtime.engine.DiskReads.Waiter;
 import dev.likewise.node.runtime.engine.StoreRecovery.Generation;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.store.ElementRow;
@@ -30,7 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -101,35 +101,66 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
 
     private PnVector stored(ShardReader shard, Subject subject, boolean mayBlock) {
         PnVector cached = shard.counterEntriesInMemory(subject);
-        if (cached != null) {
-            counters.countHits.increment();
-        } else if (mayBlock) {
-            counters.countMisses.increment();
-            return shard.counterEntries(subject);
+        if (cached == null && !mayBlock) {
+            return null;
         }
-        return cached;
+        counters.countLookups.increment();
+        if (cached != null) {
+            return cached;
+        }
+        prefetch(List.of(subject));
+        return shard.counterEntries(subject);
+    }
+
+    /** A node pays for each row, and so loads only the counts that are certain to be read. */
+    @Override
+    public void prefetch(List<String> posts, Relation... relations) {
+        if (!relations[0].isFlag()) {
+            prefetch(posts.stream().map(post -> new Subject(relations[0], post)).toList());
+        }
+    }
+
+    private void prefetch(List<Subject> subjects) {
+        Prefetch rows = new Prefetch(self, recovery.current().store(), counters);
+        for (Subject subject : subjects) {
+            for (int shard : placement.shardsOf(subject)) {
+                rows.addCounter(shard, subject);
+            }
+        }
+        rows.run(Waiter.READ);
+    }
+
+    @Override
+    public void prefetchRegisters(List<String> posts, String user, Relation... relations) {
+        for (Relation relation : relations) {
+            registers(posts.stream()
+                    .map(post -> new RegisterKey(new Subject(relation, post), user))
+                    .toList());
+        }
     }
 
     @Override
     public List<StoredRegister> registers(List<RegisterKey> keys) {
-        return registers(keys, ShardReader::register);
+        return recovery.current()
+                .read(store -> store.diskReads()
+                        .loadAll(
+                                Waiter.READ,
+                                keys,
+                                key -> shardOf(store, key).registerInMemory(key),
+                                key -> shardOf(store, key).register(key)));
     }
 
     @Override
     public List<StoredRegister> registersInMemory(List<RegisterKey> keys) {
-        return registers(keys, ShardReader::registerInMemory);
-    }
-
-    private List<StoredRegister> registers(
-            List<RegisterKey> keys, BiFunction<ShardReader, RegisterKey, StoredRegister> reader) {
         return recovery.current().read(store -> {
             StoredRegister[] found = new StoredRegister[keys.size()];
-            for (int i = 0; i < found.length; i++) {
-                RegisterKey key = keys.get(i);
-                found[i] = reader.apply(store.shard(placement.shardOf(key)), key);
-            }
+            Arrays.setAll(found, i -> shardOf(store, keys.get(i)).registerInMemory(keys.get(i)));
             return Arrays.asList(found);
         });
+    }
+
+    private ShardReader shardOf(EngineStore store, RegisterKey key) {
+        return store.shard(placement.shardOf(key));
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * The thread that applies all inputs to a fixed set of shards. In each cycle, it drains its {@link Mailbox}, steps the
@@ -63,7 +64,8 @@ final class Writer implements Runnable {
 
             GroupCommit groupCommit,
 
-            OwnedRange ownedRange) {}
+            OwnedRange ownedRange,
+            Supplier<Prefetch> newPrefetch) {}
 
     private final Context context;
     private final ReplicaDriver driver;
@@ -101,7 +103,12 @@ final class Writer implements Runnable {
     Writer(Context context, ReplicaDriver driver) {
         this.context = context;
         this.driver = driver;
-        this.mailbox = new Mailbox(context.self(), context.settings().mailboxWrites(), context.clock()::nanos, wakeup);
+        this.mailbox = new Mailbox(
+                context.self(),
+                context.settings().mailboxWrites(),
+                context.clock()::nanos,
+                wakeup,
+                input -> context.newPrefetch().get().add(input).start(DiskReads.Waiter.REPLICATION));
         this.ticks = new TickSchedule(TICK_MILLIS, context.clock().ticks());
         this.deltaThrottle = new Throttle(context.settings().catchUpPercent(), 1);
         this.longWorkThrottle = new Throttle(SPLIT_PERCENT, SPLIT_IDLE_WEIGHT);
@@ -281,7 +288,7 @@ final class Writer implements Runnable {
         if (deltaPauseNanos > 0) {
             wakeup.await(Math.min(nanos, deltaPauseNanos), mailbox::hasNoPriorityInput);
         } else {
-            wakeup.await(nanos, mailbox::isEmpty);
+            wakeup.await(nanos, mailbox::hasNoReadyInput);
         }
     }
 
@@ -315,7 +322,7 @@ final class Writer implements Runnable {
         if (!ofUnknownAge.isEmpty()) {
             context.groupCommit().fail(ofUnknownAge, "the node was paused, so the age of this write is unknown");
         }
-        return writes >= settings.stepInputs() || mailbox.deltaBytes() > 0;
+        return writes >= settings.stepInputs() || mailbox.hasReadyDeltas();
     }
 
     /**

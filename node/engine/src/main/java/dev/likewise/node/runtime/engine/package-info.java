@@ -5,7 +5,8 @@
  * <p>A write passes through four classes:
  *
  * <ol>
- *   <li>{@code LocalWrites} accepts it on the caller's thread.
+ *   <li>{@code LocalWrites} accepts it on the caller's thread. If rows that it needs are not in memory, a {@code Prefetch}
+ *       loads them first.
  *   <li>It waits in the {@code Mailbox} of the writer that owns its shard.
  *   <li>The {@code Writer} applies it in a step, together with other waiting inputs, and commits the step to the store.
  *   <li>A writer syncs the store in {@code GroupCommit}. Only then does it publish the counts, complete the write and

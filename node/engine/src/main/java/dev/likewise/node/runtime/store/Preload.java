@@ -1,6 +1,5 @@
 package dev.likewise.node.runtime.store;
 
-import dev.likewise.node.runtime.store.Database.RowVisitor;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.store.StoreException;
 import java.util.concurrent.locks.LockSupport;
@@ -8,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A scan of one sharded column family that fills an in-memory structure after a start. Reads are slower until it ends,
- * but never depend on it. Used by one thread at a time.
+ * The scan that fills the cache of counters after a start, if they may all fit. Reads are slower until it ends, but
+ * never depend on it. Used by one thread at a time.
  */
 final class Preload {
 
@@ -22,22 +21,16 @@ final class Preload {
     private static final Logger LOG = LoggerFactory.getLogger(Preload.class);
 
     private final Database database;
-    private final Family family;
-    private final RowVisitor visitor;
-    private final Runnable completed;
+    private final RowCache cache;
     private byte[] nextKey = {};
     private long rows;
     private boolean ended;
 
-    /**
-     * @param visitor receives each row, and may abandon the scan
-     * @param completed called once the visitor has seen all rows
-     */
-    Preload(Database database, Family family, RowVisitor visitor, Runnable completed) {
+    Preload(Database database, RowCache cache) {
         this.database = database;
-        this.family = family;
-        this.visitor = visitor;
-        this.completed = completed;
+        this.cache = cache;
+        // The first rows of a larger store are no more likely to be needed than any others.
+        this.ended = database.tables().property(Family.COUNTERS, "rocksdb.live-sst-files-size") > cache.bytesMax();
     }
 
     /** Scans the remaining pages. Blocks until the scan ends or the database is closed. */
@@ -47,34 +40,37 @@ final class Preload {
                 long begun = System.nanoTime();
                 scanPage();
                 if (ended) {
-                    LOG.info("Preloaded {} rows of {}", rows, family.label());
+                    LOG.info("Preloaded {} counters", rows);
                 } else {
                     // Pause for as long as the page took, so that the scan uses at most half a core.
                     LockSupport.parkNanos(System.nanoTime() - begun);
                 }
             }
         } catch (IllegalStateException closed) {
-            LOG.debug("{} was closed while {} were being preloaded", database.dir(), family.label());
+            LOG.debug("{} was closed while its counters were being preloaded", database.dir());
         }
     }
 
     void scanPage() {
+        if (ended) {
+            return;
+        }
         long pageEnd = rows + PAGE_ROWS;
         try {
-            database.scan(family, nextKey, BEYOND_ROWS, true, (key, value) -> {
-                ended = !visitor.visit(key, value);
+            database.scan(Family.COUNTERS, nextKey, BEYOND_ROWS, true, (key, value) -> {
+                ended = !cache.preload(key, value);
                 if (++rows == pageEnd) {
                     nextKey = Keys.next(Keys.buffer().raw(key));
                 }
                 return !ended && rows < pageEnd;
             });
         } catch (StoreException e) {
-            LOG.warn("Cannot preload {}, so likes and page reads are slower: {}", family.label(), e.getMessage());
+            LOG.warn("Cannot preload the counters, so likes and page reads are slower: {}", e.getMessage());
             ended = true;
         }
         if (!ended && rows < pageEnd) {
             ended = true;
-            completed.run();
+            cache.preloadedAll();
         }
     }
 }

@@ -11,9 +11,9 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.runtime.engine.DiskReads;
 import dev.likewise.node.runtime.engine.EngineStore;
 import dev.likewise.node.runtime.store.Keys.Family;
-import dev.likewise.node.runtime.store.RocksShardReader.SparseRelations;
 import dev.likewise.node.runtime.store.Tables.OpenMode;
 import dev.likewise.node.runtime.store.WritePath.StoreHealth;
 import dev.likewise.node.work.Supervisor;
@@ -35,11 +35,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.rocksdb.TickerType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,23 +55,28 @@ public final class RocksNodeStore implements EngineStore {
     private static final int BYTES_PER_REGISTER = 192;
     private static final int BYTES_PER_SHARD = 192;
 
+    /** How often the store checks whether its {@link SavedFilter} is outdated. */
+    private static final Duration FILTER_INTERVAL = Duration.ofSeconds(10);
+
     private final DataDirectory directory;
     private final Database database;
     private final long writeBufferBytes;
     private final StoreIdentity identity;
     private final ReplicaTable replicas;
-    private final SparseRelations sparse;
-    private final RegisterFilter filter;
+    private final SavedFilter filter;
+    private final DiskReads diskReads = new DiskReads();
     private DiskFaults faults = new DiskFaults();
     private WritePath writes;
     private final IdempotencyTable idempotencyRecords;
     private final RowCache counters;
     private final RowDamage damage = new RowDamage();
     private final LiveFiles files;
-    private final List<Preload> preloads;
+    private final Preload preload;
 
     /** Empty while the store is used offline, in which case the committing thread does the write-back itself. */
     private volatile Optional<Worker> background = Optional.empty();
+
+    private volatile Optional<ExecutorService> readThreads = Optional.empty();
 
     private final List<RocksShardReader> readers;
 
@@ -79,24 +86,19 @@ public final class RocksNodeStore implements EngineStore {
         this.writeBufferBytes = options.writeBufferBytes();
         this.identity = readIdentity(database);
         this.replicas = ReplicaTable.read(database);
-        this.sparse = SparseRelations.of(database, identity.placement().shards(), damage);
-        this.filter = new RegisterFilter(
-                RegisterFilter.bytesFor(database.tables().estimatedRows(Family.REGISTERS), options.filterBytesMin()),
-                options.filterBytesMax());
+        this.filter = new SavedFilter(database, options, damage);
         this.counters = new RowCache(options.countCacheBytes());
         this.writes = new WritePath(database.dir(), database, this::hasSpace);
         this.idempotencyRecords = new IdempotencyTable(database, replicas, damage);
         RocksShardReader.Shared shared =
-                new RocksShardReader.Shared(database, replicas, sparse, filter, counters, damage);
+                new RocksShardReader.Shared(database, replicas, filter, diskReads, counters, damage);
         this.readers = IntStream.range(0, identity.placement().shards())
                 .mapToObj(shard -> new RocksShardReader(shared, shard, Optional.empty()))
                 .toList();
         this.files = new LiveFiles(directory, database);
-        this.preloads = List.of(
-                new Preload(database, Family.COUNTERS, counters::preload, counters::preloadedAll),
-                filter.preload(database, damage));
+        this.preload = new Preload(database, counters);
         // The first page covers a small store. A large one must open just as fast, so a worker scans the rest.
-        preloads.forEach(Preload::scanPage);
+        preload.scanPage();
     }
 
     private boolean hasSpace() {
@@ -109,14 +111,20 @@ public final class RocksNodeStore implements EngineStore {
      */
     public RocksNodeStore supervisedBy(Supervisor supervisor) {
         damage.reportTo(supervisor.unreadableRows());
-        // One thread for the write-back and one for preloading.
-        Worker worker = supervisor.worker("store", 2);
+        readThreads = Optional.of(supervisor.pool("disk-read", DiskReads.THREADS));
+        readThreads.ifPresent(diskReads::runOn);
+        // One thread each for the write-back, the counters and the filter.
+        Worker worker = supervisor.worker("store", 3);
         background = Optional.of(worker);
         database.writeBackOn(task -> worker.execute(() -> {
             task.run();
-            filter.growIfFull();
+            filter.current().growIfFull();
         }));
-        worker.retry(() -> preloads.forEach(Preload::scanRest));
+        worker.retry(preload::scanRest);
+        worker.retry(() -> {
+            filter.complete();
+            worker.repeat(FILTER_INTERVAL, filter::saveIfOutdated);
+        });
         return this;
     }
 
@@ -292,18 +300,19 @@ public final class RocksNodeStore implements EngineStore {
         CommitEncoder encoder = new CommitEncoder(new Batch(capacity), replicas);
         for (Commit commit : commits) {
             encoder.add(commit, shard(commit.shard()));
-            commit.registers().forEach(write -> {
-                if (!write.after().isNone()) {
-                    sparse.add(write.key().subject());
-                    filter.add(write.key());
-                }
-            });
         }
         if (!records.isEmpty()) {
             encoder.add(idempotencyRecords, records, wallMillis);
         }
         Batch batch = encoder.finish();
-        writes.write(batch);
+        filter.commit(keys -> {
+            commits.forEach(commit -> commit.registers().forEach(write -> {
+                if (!write.after().isNone()) {
+                    keys.add(write.key());
+                }
+            }));
+            writes.write(batch);
+        });
         encoder.written();
         cacheCounters(batch.changes());
         if (encoder.addsReplicas()) {
@@ -326,8 +335,13 @@ public final class RocksNodeStore implements EngineStore {
     }
 
     @Override
+    public DiskReads diskReads() {
+        return diskReads;
+    }
+
+    @Override
     public List<String> possibleElements(Subject subject, List<String> elements) {
-        return filter.possibleElements(subject, elements);
+        return filter.current().possibleElements(subject, elements);
     }
 
     @Override
@@ -528,6 +542,7 @@ public final class RocksNodeStore implements EngineStore {
         }
         try {
             database.rewriteFiles();
+            filter.rebuild();
         } catch (IOException e) {
             database.requireOpen();
             throw new StoreException("cannot rewrite the files in " + database.dir() + " (" + e.getMessage() + ")", e);
@@ -565,6 +580,9 @@ public final class RocksNodeStore implements EngineStore {
                 tables.property(Family.REGISTERS, "rocksdb.num-running-flushes"),
                 tables.property(Family.REGISTERS, "rocksdb.is-write-stopped") != 0,
                 tables.reads(),
+                tables.count(TickerType.LAST_LEVEL_READ_COUNT, TickerType.NON_LAST_LEVEL_READ_COUNT),
+                tables.count(TickerType.BLOCK_CACHE_HIT),
+                tables.count(TickerType.BLOCK_CACHE_ADD),
                 database.writtenRows(),
                 families);
     }
@@ -596,6 +614,8 @@ public final class RocksNodeStore implements EngineStore {
             LOG.debug("Closing {} without a last check of its files", database.dir(), e);
         }
         database.close(writes.health() == StoreHealth.WRITABLE);
+        readThreads.ifPresent(ExecutorService::shutdown);
+        filter.awaitIdle();
     }
 
     /**
@@ -606,6 +626,9 @@ public final class RocksNodeStore implements EngineStore {
      * @param pendingCompactionBytes data that compaction must rewrite
      * @param writeStopped whether writes are stalled until compaction catches up
      * @param reads lookups and scans since the store was opened
+     * @param fileReads reads from table files since then, including those of compactions
+     * @param blockHits blocks that were found in the block cache since then
+     * @param blockMisses blocks that were read into it
      * @param writtenRows rows written or deleted since the store was opened
      * @param families statistics by column family name
      */
@@ -618,6 +641,9 @@ public final class RocksNodeStore implements EngineStore {
             long runningFlushes,
             boolean writeStopped,
             long reads,
+            long fileReads,
+            long blockHits,
+            long blockMisses,
             long writtenRows,
             SortedMap<String, FamilyLoad> families) {
         // The planning figures of docs/how-to/operate/sizing.md, in stored registers and counters.

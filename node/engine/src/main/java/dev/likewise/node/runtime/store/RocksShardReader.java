@@ -1,13 +1,12 @@
 package dev.likewise.node.runtime.store;
 
-import dev.likewise.crdt.ByteWriter;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.runtime.engine.DiskReads;
+import dev.likewise.node.runtime.engine.DiskReads.Waiter;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReadSnapshot;
@@ -28,7 +27,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -43,8 +41,8 @@ final class RocksShardReader implements ShardReader {
     record Shared(
             Database database,
             ReplicaTable replicas,
-            SparseRelations sparse,
-            RegisterFilter filter,
+            SavedFilter filter,
+            DiskReads diskReads,
             RowCache counters,
             RowDamage damage) {}
 
@@ -91,20 +89,28 @@ final class RocksShardReader implements ShardReader {
     @Override
     public List<StoredRegister> registers(List<RegisterKey> keys) {
         database.requireOpen();
+        List<Lookup> rows = shared.diskReads()
+                .loadAll(Waiter.STEP, keys, this::peek, key -> Lookup.of(database.get(Family.REGISTERS, rowOf(key))));
         List<StoredRegister> registers = new ArrayList<>(keys.size());
-        for (RegisterKey key : keys) {
-            registers.add(mayHold(key) ? read(key) : StoredRegister.NONE);
+        for (int i = 0; i < keys.size(); i++) {
+            byte[] value = rows.get(i).value();
+            registers.add(value == null ? StoredRegister.NONE : registerOrNone(keys.get(i), rowOf(keys.get(i)), value));
         }
         return registers;
     }
 
     private boolean mayHold(RegisterKey key) {
-        return shared.sparse().mayHold(key.subject()) && shared.filter().mayHold(key);
+        return shared.filter().current().mayHold(key);
     }
 
-    private StoredRegister read(RegisterKey key) {
-        byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
-        return registerOrNone(key, row, database.get(Family.REGISTERS, row));
+    /** Returns null if the lookup needs the disk. */
+    private Lookup peek(RegisterKey key) {
+        Lookup found = mayHold(key) ? database.peek(Family.REGISTERS, rowOf(key)) : Lookup.ABSENT;
+        return found.isKnown() ? found : null;
+    }
+
+    private byte[] rowOf(RegisterKey key) {
+        return Keys.register(Keys.buffer(), shard, key).toBytes();
     }
 
     @Override
@@ -113,7 +119,7 @@ final class RocksShardReader implements ShardReader {
         if (!mayHold(key)) {
             return StoredRegister.NONE;
         }
-        byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
+        byte[] row = rowOf(key);
         return register(row, database.get(Family.REGISTERS, row));
     }
 
@@ -123,7 +129,7 @@ final class RocksShardReader implements ShardReader {
         if (!mayHold(key)) {
             return StoredRegister.NONE;
         }
-        byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
+        byte[] row = rowOf(key);
         Lookup peek = database.peek(Family.REGISTERS, row);
         return peek.isKnown() ? register(row, peek.value()) : null;
     }
@@ -432,7 +438,7 @@ final class RocksShardReader implements ShardReader {
         public List<StoredRegister> registers(List<RegisterKey> keys) {
             List<StoredRegister> registers = new ArrayList<>(keys.size());
             for (RegisterKey key : keys) {
-                byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
+                byte[] row = rowOf(key);
                 byte[] value = snapshot.get(Family.REGISTERS, row);
                 registers.add(registerOrNone(key, row, value));
             }
@@ -478,84 +484,6 @@ final class RocksShardReader implements ShardReader {
 
         Optional<StagedSnapshot> staged() {
             return notes == null ? Optional.empty() : Optional.of(new StagedSnapshot(id, notes, first, last));
-        }
-    }
-
-    /**
-     * Tracks which subjects may have registers in the relations that hold settings. Few users change these settings,
-     * but every count read checks them, so a hashed bitmap rules out most subjects without a lookup. A hash collision
-     * or a purged register causes an unnecessary lookup: one read in eight with a million subjects. Unlike the
-     * {@link RegisterFilter}, the bitmap is complete as soon as the store opens, and likes do not fill it.
-     *
-     * <p>Thread-safe: a thread that sees a commit also sees the bits of its subjects.
-     */
-    static final class SparseRelations {
-        private static final List<Relation> RELATIONS =
-                Relation.all().stream().filter(Relation::isSparse).toList();
-
-        /** 1 MiB. */
-        private static final int BITS = 1 << 23;
-
-        private final AtomicLongArray words = new AtomicLongArray(BITS / Long.SIZE);
-
-        /** Builds the bitmap from all rows of these relations. */
-        static SparseRelations of(Database database, int shards, RowDamage damage) {
-            SparseRelations sparse = new SparseRelations();
-            try {
-                sparse.load(database, shards, damage);
-            } catch (StoreDamagedException e) {
-                // The store has recorded the damage. Its intact blocks stay readable, so nothing may be ruled out.
-                for (int word = 0; word < sparse.words.length(); word++) {
-                    sparse.words.set(word, -1);
-                }
-            }
-            return sparse;
-        }
-
-        private void load(Database database, int shards, RowDamage damage) {
-            ByteWriter writer = Keys.buffer();
-            for (int shard = 0; shard < shards; shard++) {
-                for (Relation relation : RELATIONS) {
-                    byte[] from = Keys.relation(writer.clear(), shard, relation).toBytes();
-                    database.scan(Family.REGISTERS, from, Keys.after(from), true, (row, value) -> {
-                        damage.decodeOrSkip(Family.REGISTERS, row, () -> Keys.register(row))
-                                .ifPresent(key -> add(key.subject()));
-                        return true;
-                    });
-                }
-            }
-        }
-
-        /** Marks a subject; call this before its registers are written. Ignores other relations. */
-        void add(Subject subject) {
-            if (isSparse(subject)) {
-                int bit = bit(subject);
-                words.getAndUpdate(bit / Long.SIZE, word -> word | 1L << bit);
-            }
-        }
-
-        /** Whether a subject may have registers; always true for other relations. */
-        boolean mayHold(Subject subject) {
-            if (!isSparse(subject)) {
-                return true;
-            }
-            int bit = bit(subject);
-            return (words.get(bit / Long.SIZE) & 1L << bit) != 0;
-        }
-
-        private static boolean isSparse(Subject subject) {
-            for (Relation relation : RELATIONS) {
-                if (subject.relation() == relation) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        private static int bit(Subject subject) {
-            return (int) (SubjectHash.mix(subject.id().hashCode())
-                            + subject.relation().id())
-                    & (BITS - 1);
         }
     }
 }

@@ -12,10 +12,13 @@ import java.util.stream.Stream;
  * counter would occupy 300 bytes in ten places on the heap; here it occupies about 25 contiguous bytes, and an update
  * allocates nothing (ADR 0025). Thread-safe.
  *
- * <p>The hash of a key selects a bucket, which evicts its least recently written entries when it is full:
+ * <p>The hash of a key selects a bucket, whose entries are ordered by popularity. A new entry starts in the lower half,
+ * each use moves an entry up by one place, and a full bucket evicts from the bottom. Rows that are used once or twice,
+ * as by a crawler or a backlog of deltas, therefore displace only each other. This is the CLIMB policy (Aven, Coffman
+ * and Kogan, "Stochastic Analysis of Computer Storage", 1987).
  *
  * <pre>
- * bucket: used bytes (2) | has evicted (1) | entries, oldest first
+ * bucket: used bytes (2) | has evicted (1) | entries, least popular first
  * entry:  key length (2) | value length + 1, or 0 for an absent row (2) | key | value
  * </pre>
  *
@@ -26,8 +29,11 @@ final class RowCache {
 
     /** The maximum size of a bucket. Only a bucket with a single entry can exceed it. */
     private static final int BUCKET_BYTES = 512;
-    /** The size of an array's header and of the reference to it. */
-    private static final int BUCKET_OVERHEAD_BYTES = 24;
+    /** The size of an array's header, of the reference to it, and of its count of writes. */
+    private static final int BUCKET_OVERHEAD_BYTES = 28;
+
+    /** A new entry is placed above this many bytes of entries, so that it lasts until its row has been used. */
+    private static final int PROBATION_BYTES = BUCKET_BYTES / 4;
 
     private static final int GROWTH_BYTES = 64;
     private static final int ENTRY_BYTES_MAX = 1 << 14;
@@ -37,16 +43,15 @@ final class RowCache {
     private static final int STRIPES = 256;
     private static final VarHandle U16 = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.nativeOrder());
 
-    /** The lock of some buckets. */
-    private static final class Stripe {
-        /** Tells a load whether a write may have overtaken it. */
-        private long writes;
-    }
-
     /** Null until first used. */
     private final byte[][] buckets;
 
-    private final Stripe[] stripes = Stream.generate(Stripe::new).limit(STRIPES).toArray(Stripe[]::new);
+    /** The number of writes to each bucket, which tells a load whether one may have overtaken it. */
+    private final int[] writes;
+
+    /** Each is the lock of some buckets. */
+    private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
+
     private volatile boolean preloaded;
     /** The number of rows that did not fit. Used only by the preloading thread. */
     private long overflows;
@@ -54,6 +59,11 @@ final class RowCache {
     /** @param bytesMax the approximate size limit; there is always at least one bucket */
     RowCache(long bytesMax) {
         buckets = new byte[Math.toIntExact(Math.max(1, bytesMax / (BUCKET_BYTES + BUCKET_OVERHEAD_BYTES)))][];
+        writes = new int[buckets.length];
+    }
+
+    long bytesMax() {
+        return (long) buckets.length * (BUCKET_BYTES + BUCKET_OVERHEAD_BYTES);
     }
 
     private int indexOf(byte[] key, int from, int to) {
@@ -74,26 +84,42 @@ final class RowCache {
             return preloaded && isComplete(bucket) ? Lookup.ABSENT : Lookup.UNKNOWN;
         }
         int valueStart = at + ENTRY_HEADER_BYTES + key.length;
-        return u16(bucket, at + 2) == 0
+        Lookup found = u16(bucket, at + 2) == 0
                 ? Lookup.ABSENT
                 : Lookup.of(Arrays.copyOfRange(bucket, valueStart, entryEnd(bucket, at)));
+        // While everything fits, the order does not matter.
+        if (!isComplete(bucket)) {
+            promote(bucket, at);
+        }
+        return found;
+    }
+
+    /** Swaps an entry with the one above it. */
+    private static void promote(byte[] bucket, int at) {
+        int above = entryEnd(bucket, at);
+        if (above < used(bucket)) {
+            byte[] entry = Arrays.copyOfRange(bucket, at, above);
+            int aboveLength = entryEnd(bucket, above) - above;
+            System.arraycopy(bucket, above, bucket, at, aboveLength);
+            System.arraycopy(entry, 0, bucket, at + aboveLength, entry.length);
+        }
     }
 
     /** Returns a row's value, or null if there is no such row. Calls {@code load} on a miss, without holding a lock. */
     byte[] get(byte[] key, Supplier<byte[]> load) {
         int index = indexOf(key, 0, key.length);
-        Stripe stripe = stripes[index % STRIPES];
-        long writesBefore;
+        Object stripe = stripes[index % STRIPES];
+        int writesBefore;
         synchronized (stripe) {
             Lookup cached = find(buckets[index], key);
             if (cached.isKnown()) {
                 return cached.value();
             }
-            writesBefore = stripe.writes;
+            writesBefore = writes[index];
         }
         byte[] value = load.get();
         synchronized (stripe) {
-            if (stripe.writes == writesBefore) {
+            if (writes[index] == writesBefore) {
                 store(index, key, value);
             }
         }
@@ -104,9 +130,8 @@ final class RowCache {
     void put(byte[] bytes, int at) {
         int keyEnd = Change.keyEnd(bytes, at);
         int index = indexOf(bytes, Change.keyStart(at), keyEnd);
-        Stripe stripe = stripes[index % STRIPES];
-        synchronized (stripe) {
-            stripe.writes++;
+        synchronized (stripes[index % STRIPES]) {
+            writes[index]++;
             int valueLength = Change.operation(bytes, at) == Change.PUT ? Change.end(bytes, at) - keyEnd : -1;
             store(index, bytes, Change.keyStart(at), keyEnd, valueLength);
         }
@@ -145,7 +170,7 @@ final class RowCache {
         store(index, row, 0, key.length, value == null ? -1 : value.length);
     }
 
-    /** Replaces the entry of the key in {@code row[from, to)}. The value follows the key; its length is -1 if absent. */
+    /** Replaces the entry of the key in {@code row[from, to)}. It keeps its place. The value follows the key; its length is -1 if absent. */
     private void store(int index, byte[] row, int from, int to, int valueLength) {
         byte[] bucket = buckets[index];
         if (bucket == null) {
@@ -160,17 +185,27 @@ final class RowCache {
         if (length > ENTRY_BYTES_MAX) {
             bucket[HAS_EVICTED_AT] = 1;
         } else {
+            int above = old >= 0 ? used(bucket) - old : -1;
             bucket = withRoom(bucket, length);
-            int at = used(bucket);
+            int at = old >= 0 ? Math.max(FIRST_ENTRY_AT, used(bucket) - above) : placeOfNewEntry(bucket);
+            System.arraycopy(bucket, at, bucket, at + length, used(bucket) - at);
             U16.set(bucket, at, (char) (to - from));
             U16.set(bucket, at + 2, (char) (valueLength + 1));
             System.arraycopy(row, from, bucket, at + ENTRY_HEADER_BYTES, length - ENTRY_HEADER_BYTES);
-            setUsed(bucket, at + length);
+            setUsed(bucket, used(bucket) + length);
         }
         if (buckets[index] != bucket) {
             // Storing even an unchanged reference would make the garbage collector rescan this part of the array.
             buckets[index] = bucket;
         }
+    }
+
+    private static int placeOfNewEntry(byte[] bucket) {
+        int at = FIRST_ENTRY_AT;
+        while (at < Math.min(used(bucket), PROBATION_BYTES)) {
+            at = entryEnd(bucket, at);
+        }
+        return at;
     }
 
     private static byte[] withRoom(byte[] bucket, int length) {

@@ -22,7 +22,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -31,6 +34,9 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Holder;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -39,7 +45,11 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+import org.rocksdb.Statistics;
 import org.rocksdb.Status;
+import org.rocksdb.TickerType;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -68,14 +78,15 @@ final class Tables implements AutoCloseable {
         READ_ONLY
     }
 
+    private static final long SCAN_READAHEAD_BYTES = 256 << 10;
+
     private final Path dir;
+    private final Statistics statistics;
     private final NativeStack natives;
     private final RocksDB rocks;
     private final Map<Family, ColumnFamilyHandle> handles;
     private final Map<Family, Integer> familyIds = new EnumMap<>(Family.class);
     private final ReadOptions readOptions;
-    /** Reads memtables and the block cache only. */
-    private final ReadOptions inMemory;
     /** Reads table files only. */
     private final ReadOptions flushed;
 
@@ -89,14 +100,19 @@ final class Tables implements AutoCloseable {
     private final CompletableFuture<String> damage = new CompletableFuture<>();
     private final AtomicBoolean suspect = new AtomicBoolean();
 
-    private Tables(Path dir, NativeStack natives, RocksDB rocks, Map<Family, ColumnFamilyHandle> handles) {
+    private Tables(
+            Path dir,
+            Statistics statistics,
+            NativeStack natives,
+            RocksDB rocks,
+            Map<Family, ColumnFamilyHandle> handles) {
         this.dir = dir;
+        this.statistics = statistics;
         this.natives = natives;
         this.rocks = rocks;
         this.handles = handles;
         handles.forEach((family, handle) -> familyIds.put(family, handle.getID()));
         this.readOptions = natives.add(new ReadOptions());
-        this.inMemory = natives.add(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
         this.flushed = natives.add(new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER));
         this.writeOptions = natives.add(new WriteOptions().setDisableWAL(true));
         this.compaction = natives.add(new CompactRangeOptions())
@@ -137,7 +153,7 @@ final class Tables implements AutoCloseable {
             for (Family family : Family.values()) {
                 handles.put(family, next.next());
             }
-            return new Tables(dir, natives, rocks, handles);
+            return new Tables(dir, tuning.statistics(), natives, rocks, handles);
         } catch (RocksDBException e) {
             natives.close();
             // In the other modes, an I/O error may come from a write.
@@ -265,14 +281,15 @@ final class Tables implements AutoCloseable {
     Lookup peek(Family family, byte[] key) {
         reads.increment();
         return read(family, () -> {
-            try {
-                return Lookup.of(rocks.get(handles.get(family), inMemory, key));
-            } catch (RocksDBException e) {
-                if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
-                    return Lookup.UNKNOWN;
-                }
-                throw e;
+            // A get that may not read the disk would report a miss with an exception, which takes 20 µs.
+            Holder<byte[]> value = new Holder<>();
+            if (!rocks.keyMayExist(handles.get(family), readOptions, key, value)) {
+                return Lookup.ABSENT;
             }
+            // RocksDB reports some misses as an empty value.
+            return value.getValue() == null || value.getValue().length == 0
+                    ? Lookup.UNKNOWN
+                    : Lookup.of(value.getValue());
         });
     }
 
@@ -489,14 +506,51 @@ final class Tables implements AutoCloseable {
 
     /** Returns the table files that the database needs. */
     List<TableFile> files() {
+        return files(table -> true);
+    }
+
+    /** Returns the table files of one family. */
+    List<TableFile> files(Family family) {
+        return files(table -> Arrays.equals(table.columnFamilyName(), family.diskName()));
+    }
+
+    private List<TableFile> files(Predicate<LiveFileMetaData> selected) {
         return read(
                 Family.META,
                 () -> rocks.getLiveFilesMetaData().stream()
+                        .filter(selected)
                         .map(table -> new TableFile(
                                 dir.resolve(Path.of(table.fileName()).getFileName()),
                                 table.size(),
                                 ByteBuffer.wrap(table.fileChecksum()).getInt()))
                         .toList());
+    }
+
+    /**
+     * Visits the keys that one table file has a value for. Closing aborts the scan.
+     *
+     * @return false if a compaction has removed the file
+     */
+    boolean scanKeys(Family family, TableFile table, Consumer<byte[]> visitor) {
+        return read(family, () -> {
+            try (NativeStack owned = new NativeStack()) {
+                SstFileReader reader = owned.add(new SstFileReader(owned.add(new Options())));
+                reader.open(table.path().toString());
+                SstFileReaderIterator rows = owned.add(reader.newIterator(
+                        owned.add(new ReadOptions()).setFillCache(false).setReadaheadSize(SCAN_READAHEAD_BYTES)));
+                for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+                    guard.check();
+                    visitor.accept(rows.key());
+                }
+                rows.status();
+                return true;
+            } catch (RocksDBException e) {
+                if (files().contains(table)) {
+                    throw e;
+                }
+                return false;
+            }
+        });
     }
 
     /** Returns the names of the manifest and {@code CURRENT}, each with its minimum size in bytes. */
@@ -523,6 +577,13 @@ final class Tables implements AutoCloseable {
     /** Returns the number of lookups and scans since the tables were opened. */
     long reads() {
         return reads.sum();
+    }
+
+    /** Returns the sum of some of RocksDB's counters. */
+    long count(TickerType... tickers) {
+        return read(
+                Family.META,
+                () -> Stream.of(tickers).mapToLong(statistics::getTickerCount).sum());
     }
 
     /** Waits until all threads have left native code, then frees everything without flushing. Idempotent. */

@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.store;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.runtime.store.Keys.Family;
 import dev.likewise.node.runtime.store.Tables.NativeStack;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -15,9 +16,11 @@ import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Filter;
+import org.rocksdb.HistogramType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Statistics;
 import org.rocksdb.util.StdErrLogger;
 
 /** RocksDB options. */
@@ -35,6 +38,13 @@ final class Tuning {
     private static final long LEVELED_FILE_BYTES = 8L << 20;
     private static final int ZSTD_LEVEL = 1;
     private static final int METADATA_BLOCK_BYTES = 4 << 10;
+
+    /**
+     * The share of the block cache in which indexes, filters and blocks that were hit are safe from blocks that are read
+     * only once. Without their index and filters, a lookup needs several reads instead of one.
+     */
+    private static final double METADATA_CACHE_SHARE = 0.7;
+
     private static final long INFO_LOG_BYTES = 8L << 20;
     private static final int INFO_LOG_FILES = 4;
     private static final long BYTES_PER_BACKGROUND_SYNC = 1L << 20;
@@ -43,17 +53,24 @@ final class Tuning {
     private final StoreSettings options;
     private final Cache cache;
     private final Filter filter;
+    private final Statistics statistics;
 
     /** @param natives owns the native objects that this class creates */
     Tuning(NativeStack natives, StoreSettings options) {
         this.natives = natives;
         this.options = options;
-        this.cache = natives.add(new LRUCache(options.blockCacheBytes()));
+        this.cache = natives.add(new LRUCache(options.blockCacheBytes(), -1, false, METADATA_CACHE_SHARE));
+        this.statistics = natives.add(new Statistics(EnumSet.allOf(HistogramType.class)));
         this.filter = natives.add(new BloomFilter(FILTER_BITS_PER_KEY));
+    }
+
+    Statistics statistics() {
+        return statistics;
     }
 
     DBOptions database(boolean create) {
         return natives.add(manifestOptions())
+                .setStatistics(statistics)
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
                 .setDbWriteBufferSize(options.writeBufferBytes())
@@ -102,7 +119,14 @@ final class Tuning {
             made.setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO).setMemtableWholeKeyFiltering(true);
         }
         return switch (family) {
-            case REGISTERS, ELEMENTS, COUNTERS -> tiered(made);
+            case REGISTERS, ELEMENTS ->
+                tiered(made)
+                        .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+                        .setBottommostCompressionOptions(natives.add(new CompressionOptions())
+                                .setEnabled(true)
+                                .setLevel(ZSTD_LEVEL));
+            // Counters are few, and each post of a page reads one. Zstandard would take a quarter of that time.
+            case COUNTERS -> tiered(made);
             case LOG, TOMBSTONES, STAGE, IDEMPOTENCY_RECORDS, META -> leveled(made);
         };
     }
@@ -123,10 +147,7 @@ final class Tuning {
         return family.setCompactionStyle(CompactionStyle.UNIVERSAL)
                 .setCompactionOptionsUniversal(
                         natives.add(new CompactionOptionsUniversal()).setMinMergeWidth(MERGED_RUNS_MIN))
-                .setLevel0FileNumCompactionTrigger(SORTED_RUNS)
-                .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
-                .setBottommostCompressionOptions(
-                        natives.add(new CompressionOptions()).setEnabled(true).setLevel(ZSTD_LEVEL));
+                .setLevel0FileNumCompactionTrigger(SORTED_RUNS);
     }
 
     /**
@@ -156,6 +177,7 @@ final class Tuning {
                 .setFilterPolicy(filter)
                 .setWholeKeyFiltering(true)
                 .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setMetadataBlockSize(METADATA_BLOCK_BYTES)

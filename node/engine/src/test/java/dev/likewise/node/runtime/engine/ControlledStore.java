@@ -27,6 +27,8 @@ final class ControlledStore implements EngineStore {
         private final Semaphore syncPermits = new Semaphore(Integer.MAX_VALUE);
         private final AtomicInteger syncsWaiting = new AtomicInteger();
         final AtomicInteger opened = new AtomicInteger();
+        final ColdPosts cold = new ColdPosts();
+        final DiskReads reads = new DiskReads();
         volatile boolean writesFail;
         volatile boolean syncsFail;
         volatile boolean writesNeedReopen;
@@ -121,7 +123,12 @@ final class ControlledStore implements EngineStore {
 
     @Override
     public ShardReader shard(int shard) {
-        return inner.shard(shard);
+        return disk.cold.over(inner.shard(shard));
+    }
+
+    @Override
+    public DiskReads diskReads() {
+        return disk.reads;
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.likewise.replication.replica.Stepper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
@@ -33,9 +34,11 @@ final class EngineFixture implements AutoCloseable {
     final Supervisor supervisor = new Supervisor();
     final AtomicReference<String> quarantined = new AtomicReference<>();
     final Engine engine;
+    private final ExecutorService readThreads = supervisor.pool("disk-read", DiskReads.THREADS);
 
     EngineFixture(EngineSettings settings, ShardPlacement placement, Stepper.Factory steppers) {
         this.placement = placement;
+        disk.reads.runOn(readThreads);
         engine = new Engine(
                 settings,
                 PAUSE_THRESHOLD.toMillis(),
@@ -128,5 +131,6 @@ final class EngineFixture implements AutoCloseable {
     public void close() {
         disk.releaseSyncs();
         engine.stop();
+        readThreads.shutdown();
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -24,8 +25,36 @@ import org.junit.jupiter.api.Test;
 class MailboxTest {
     private static final ReplicaId PEER = ReplicaId.parse("us/us-1/a");
 
-    private final Mailbox mailbox = new Mailbox(ReplicaId.parse("eu/eu-1/a"), 3, () -> 0, new Wakeup());
+    private final Mailbox mailbox =
+            new Mailbox(ReplicaId.parse("eu/eu-1/a"), 3, () -> 0, new Wakeup(), input -> prefetch());
     private final List<Input> taken = new ArrayList<>();
+    private CompletableFuture<Void> loaded = CompletableFuture.completedFuture(null);
+    private int prefetches;
+
+    private CompletableFuture<Void> prefetch() {
+        prefetches++;
+        return loaded;
+    }
+
+    @Test
+    void backlogIsPrefetchedOnlyALittleAheadAndLetsTheWriterSleep() {
+        loaded = new CompletableFuture<>();
+        for (int i = 0; i < 100; i++) {
+            mailbox.put(deltas(16 << 10));
+        }
+
+        mailbox.drainFromPeers(next -> taken.add(next.input()), 10, 1);
+        assertThat(taken).isEmpty();
+        assertThat(prefetches).isEqualTo(4);
+        assertThat(mailbox.hasNoReadyInput()).isTrue();
+        assertThat(mailbox.hasReadyDeltas()).isFalse();
+
+        loaded.complete(null);
+        assertThat(mailbox.hasReadyDeltas()).isTrue();
+        mailbox.drainFromPeers(next -> taken.add(next.input()), 10, 1);
+        assertThat(taken).hasSize(1);
+        assertThat(prefetches).isEqualTo(5);
+    }
 
     @Test
     void fullMailboxRejectsWritesButNotPeerInputs() {
@@ -139,7 +168,7 @@ class MailboxTest {
     /** Returns a mailbox that has held these numbers of writes for ten seconds. */
     private static Mailbox withStandingQueue(int single, int bulk) {
         AtomicLong nanos = new AtomicLong();
-        Mailbox slow = new Mailbox(PEER, single + bulk, nanos::get, new Wakeup());
+        Mailbox slow = new Mailbox(PEER, single + bulk, nanos::get, new Wakeup(), input -> new CompletableFuture<>());
         for (int i = 0; slow.reserveWrite(); i++) {
             if (i < bulk) {
                 slow.putWrites(List.of(tap()));

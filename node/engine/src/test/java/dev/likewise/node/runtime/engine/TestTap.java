@@ -24,9 +24,13 @@ final class TestTap {
     }
 
     PendingWrite like(String post, String user) {
+        return tap(post, user, true);
+    }
+
+    PendingWrite tap(String post, String user, boolean like) {
         long now = System.nanoTime();
         Age age = new Age(0, arrivedAfter == Long.MIN_VALUE ? now : arrivedAfter, now);
-        return PendingWrite.of(TapRequest.plain(RegisterKey.like(post, user), true, age))
+        return PendingWrite.of(TapRequest.plain(RegisterKey.like(post, user), like, age))
                 .onCompletion(
                         executor,
                         (result, durability) -> require(response.complete(result)),

@@ -3,31 +3,23 @@ package dev.likewise.node.runtime.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.runtime.store.Keys.Family;
-import dev.likewise.node.work.UnreadableRows;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The filter alone. {@link RocksNodeStoreTest} reads through the filter after commits, restarts and crashes. */
 class RegisterFilterTest {
-    private static final int ROWS = Preload.PAGE_ROWS * 5 / 2;
+    private static final int ROWS = 25_000;
     private static final List<RegisterKey> STORED = likes("stored");
     private static final List<RegisterKey> ABSENT = likes("absent");
 
-    @TempDir
-    private Path emptyDir;
-
-    private Database database;
-    private RegisterFilter filter;
-    private Preload preload;
+    private RegisterFilter filter = new RegisterFilter(4L * ROWS, 4L * ROWS);
 
     /** One heavy user has half of the likes, and one hot post has the other half. */
     private static List<RegisterKey> likes(String prefix) {
@@ -37,52 +29,36 @@ class RegisterFilterTest {
                 .toList();
     }
 
-    @BeforeEach
-    void open(@TempDir Path dir) throws IOException {
-        database = StoreFiles.database(dir, StoreFiles.SMALL);
-        Batch batch = new Batch();
-        for (int i = 0; i < ROWS; i++) {
-            Keys.register(batch.key(), i % ShardPlacement.MAX_SHARDS, STORED.get(i));
-            batch.put(Family.REGISTERS, new byte[0]);
-        }
-        database.write(batch);
-        useFilterOf(4L * ROWS);
-    }
-
-    private void useFilterOf(long bytes) {
-        filter = new RegisterFilter(bytes, bytes);
-        preload = filter.preload(database, new RowDamage());
-    }
-
-    @AfterEach
-    void close() {
-        database.close();
-    }
-
     @Test
-    void possibleElementsRulesOutNothingBeforeTheScanIsComplete() {
+    void possibleElementsRulesOutNothingBeforeTheFilterIsComplete() {
         assertThat(filter.possibleElements(Subject.post("hot"), List.of("a", "b")))
                 .containsExactly("a", "b");
     }
 
     @Test
-    void hasNoFalseNegativesDuringOrAfterTheScan() {
-        RegisterKey late = RegisterKey.like("a", "late");
-        preload.scanPage();
-        assertThat(needlessLookups()).isEqualTo(ROWS);
-        filter.add(late);
-
-        scanToTheEnd();
-
-        assertThat(filter.mayHold(late)).isTrue();
-    }
-
-    @Test
-    void hasFewFalsePositivesAfterTheScan() {
-        preload.scanRest();
+    void hasFewFalsePositivesAndNoFalseNegatives() {
+        fill();
 
         assertThat(needlessLookups()).isLessThan(ROWS / 500);
         assertThat(STORED).allMatch(filter::mayHold);
+    }
+
+    @Test
+    void copyKeepsAllLayersAndContinuesToGrow() throws IOException {
+        growFromOneKibibyte(1 << 20);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        filter.writeTo(new DataOutputStream(bytes), () -> {});
+        long needless = needlessLookups();
+
+        filter = RegisterFilter.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())), 1 << 20);
+        filter.markComplete();
+
+        assertThat(STORED).allMatch(filter::mayHold);
+        assertThat(needlessLookups()).isEqualTo(needless);
+        likes("later").forEach(filter::add);
+        likes("last").forEach(filter::add);
+        filter.growIfFull();
+        assertThat(filter.bytes()).isEqualTo(243 << 10);
     }
 
     @Test
@@ -93,7 +69,7 @@ class RegisterFilterTest {
     }
 
     @Test
-    void growsWithTheStoreAndKeepsEarlierKeys() throws IOException {
+    void growsWithTheStoreAndKeepsEarlierKeys() {
         growFromOneKibibyte(1 << 20);
 
         assertThat(filter.bytes()).isEqualTo(81 << 10);
@@ -102,10 +78,10 @@ class RegisterFilterTest {
     }
 
     @Test
-    void stopsGrowingAtTheLimit() throws IOException {
+    void stopsGrowingAtTheLimit() {
         growFromOneKibibyte(10_001);
 
-        assertThat(filter.bytes()).isEqualTo(10_001);
+        assertThat(filter.bytes()).isEqualTo(10_000);
         assertThat(STORED).allMatch(filter::mayHold);
     }
 
@@ -120,59 +96,26 @@ class RegisterFilterTest {
         assertThat(filter.bytes()).isEqualTo(1_024);
     }
 
-    private void growFromOneKibibyte(long bytesMax) throws IOException {
+    private void growFromOneKibibyte(long bytesMax) {
         filter = new RegisterFilter(1_024, bytesMax);
-        try (Database empty = StoreFiles.database(emptyDir, StoreFiles.SMALL)) {
-            filter.preload(empty, new RowDamage()).scanRest();
-        }
+        fill();
+    }
+
+    private void fill() {
         for (RegisterKey key : STORED) {
             filter.add(key);
             filter.growIfFull();
         }
+        filter.markComplete();
     }
 
     @Test
     void aSmallFilterCostsMoreLookups() {
-        useFilterOf(ROWS);
+        filter = new RegisterFilter(ROWS, ROWS);
 
-        scanToTheEnd();
+        fill();
 
         assertThat(needlessLookups()).isBetween(ROWS / 40L, ROWS / 25L);
-    }
-
-    @Test
-    void undecodableKeyDoesNotDisableTheFilter() throws IOException {
-        Batch batch = new Batch();
-        int noRelation = 0;
-        Keys.shard(batch.key(), 1).u8(noRelation).id("post").u8(0).id("user");
-        batch.put(Family.REGISTERS, new byte[0]);
-        database.write(batch);
-
-        scanToTheEnd();
-
-        assertThat(needlessLookups()).isLessThan(ROWS / 500);
-    }
-
-    @Test
-    void staysDisabledAfterAFailedScan() throws IOException {
-        Batch batch = new Batch();
-        int noRelation = 0;
-        for (int i = 0; i < 2 * UnreadableRows.ROWS_MAX; i++) {
-            Keys.shard(batch.key(), 1).u8(noRelation).id("post").u8(0).id("user" + i);
-            batch.put(Family.REGISTERS, new byte[0]);
-        }
-        database.write(batch);
-
-        scanToTheEnd();
-
-        assertThat(needlessLookups()).isEqualTo(ROWS);
-    }
-
-    private void scanToTheEnd() {
-        preload.scanPage();
-        assertThat(STORED).allMatch(filter::mayHold);
-        preload.scanRest();
-        assertThat(STORED).allMatch(filter::mayHold);
     }
 
     private long needlessLookups() {

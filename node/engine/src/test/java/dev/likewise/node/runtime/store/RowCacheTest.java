@@ -6,6 +6,7 @@ import dev.likewise.node.runtime.store.Keys.Family;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -81,13 +82,39 @@ class RowCacheTest {
     }
 
     @Test
-    void leastRecentlyWrittenRowIsEvicted() {
-        put(1, new byte[200]);
-        put(2, new byte[200]);
-        put(1, new byte[200]);
-        put(3, new byte[200]);
+    void popularRowsSurviveAFloodOfRowsThatAreUsedTwice() {
+        cache = new RowCache(100_000);
+        int popular = 500;
+        int next = popular;
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 100 * popular; i++) {
+            use(random.nextBoolean() ? random.nextInt(popular) : next++);
+        }
 
-        assertThat(IntStream.of(1, 2, 3).filter(this::isKnown)).containsExactly(1, 3);
+        IntStream.range(next, next + 100_000).forEach(this::use);
+
+        assertThat(IntStream.range(0, popular).filter(this::isKnown).count()).isGreaterThan(popular * 9 / 10);
+    }
+
+    @Test
+    void newlyPopularRowsDisplaceFormerOnes() {
+        cache = new RowCache(100_000);
+        SplittableRandom random = new SplittableRandom(1);
+        int popular = 1_500;
+        for (int first : List.of(0, popular, 2 * popular)) {
+            IntStream.range(0, 20 * popular).forEach(i -> use(first + random.nextInt(popular)));
+
+            assertThat(IntStream.range(first, first + popular)
+                            .filter(this::isKnown)
+                            .count())
+                    .isGreaterThan(popular * 9 / 10);
+        }
+    }
+
+    /** As a like does: a prefetch, the step's read, and its write. */
+    private void use(int key) {
+        cache.get(key(key), () -> new byte[30]);
+        put(key, cache.get(key(key), () -> new byte[30]));
     }
 
     @Test
@@ -169,15 +196,24 @@ class RowCacheTest {
     void preloadStopsWhenTheCacheIsFullAndDeclaresNoRowAbsent(@TempDir Path dir) throws IOException {
         cache = new RowCache(10_000);
 
-        int offered = preloadFromDatabase(dir, 5_000);
+        preloadFromDatabase(dir, 5_000);
 
-        assertThat(offered).isLessThan(2_000);
+        assertThat(IntStream.range(2_000, 5_000).filter(this::isKnown)).isEmpty();
         assertThat(IntStream.range(0, 5_000).mapToObj(key -> cache.find(key(key))))
                 .noneMatch(found -> found.isKnown() && found.value() == null);
     }
 
-    /** Returns how many rows the scan has read. */
-    private int preloadFromDatabase(Path dir, int rows) throws IOException {
+    @Test
+    void countersThatCannotFitAreNotPreloaded(@TempDir Path dir) throws IOException {
+        preloadFromDatabase(dir, 5_000);
+        cache = new RowCache(10_000);
+
+        preloadFromDatabase(dir, 0);
+
+        assertThat(IntStream.range(0, 5_000).filter(this::isKnown)).isEmpty();
+    }
+
+    private void preloadFromDatabase(Path dir, int rows) throws IOException {
         try (Database database = StoreFiles.database(dir, StoreFiles.SMALL)) {
             Batch batch = new Batch();
             for (int key = 0; key < rows; key++) {
@@ -185,13 +221,7 @@ class RowCacheTest {
                 batch.put(Family.COUNTERS, NEW);
             }
             database.write(batch);
-            int[] offered = {0};
-            Database.RowVisitor visitor = (key, value) -> {
-                offered[0]++;
-                return cache.preload(key, value);
-            };
-            new Preload(database, Family.COUNTERS, visitor, cache::preloadedAll).scanRest();
-            return offered[0];
+            new Preload(database, cache).scanRest();
         }
     }
 

@@ -21,7 +21,7 @@ class EraserTest {
                 NodeConfig.of("test", "us", "us-1", Path.of("data")).with("anti-entropy-interval", interval);
         Map<String, FamilyLoad> families =
                 Map.of("registers", new FamilyLoad(0, likes), "counters", new FamilyLoad(0, 0));
-        StoreLoad load = new StoreLoad(0, 0, 0, 0, 0, 0, false, 0, 0, new TreeMap<>(families));
+        StoreLoad load = new StoreLoad(0, 0, 0, 0, 0, 0, false, 0, 0, 0, 0, 0, new TreeMap<>(families));
 
         assertThat(Duration.ofMillis(Eraser.goneWithinMillis(config, load)).toDays())
                 .isEqualTo(days);

@@ -63,6 +63,16 @@ final class CellReads implements Reads {
     }
 
     @Override
+    public void prefetch(List<String> posts, Relation... relations) {
+        all.prefetch(posts, relations);
+    }
+
+    @Override
+    public void prefetchRegisters(List<String> posts, String user, Relation... relations) {
+        all.prefetchRegisters(posts, user, relations);
+    }
+
+    @Override
     public void watch(CountWatch watch) {
         all.watch(watch);
     }

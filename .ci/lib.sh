@@ -82,6 +82,11 @@ install_keycloak() {
     PATH=$PATH:$tools/keycloak-$version/bin
 }
 
+# Installs what the slow disk of the tests needs to compile its library.
+install_c_compiler() {
+    install_from_apt cc build-essential
+}
+
 install_browser() {
     install_from_apt chromium chromium
     install_from_apt chromium-headless-shell chromium-headless-shell

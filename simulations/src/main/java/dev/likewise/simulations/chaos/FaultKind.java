@@ -4,6 +4,7 @@ import dev.likewise.simulations.chaos.Fault.Target;
 import dev.likewise.simulations.chaos.ProcessSite.Tool;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Clocks;
 import dev.likewise.simulations.process.Command;
+import dev.likewise.simulations.process.SlowDisk;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,10 @@ enum FaultKind {
     JUMP(Target.NODES, "a clock jumps by 1 to 30 s, and back", "faketime"),
     DISK_FULL(Target.NODES, "a disk runs out of space", "mkfs.ext4"),
     FSYNC(Target.NODES, "some or all syncs of a node fail", "strace"),
+    SLOW_DISK(
+            Target.NODES,
+            "all disks are slow throughout; reads take up to 40 ms while a killed node returns with empty caches",
+            SlowDisk.COMPILER),
     POWER_LOSS(Target.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
     CORRUPT(Target.NODES, "a node restarts with a flipped bit in a table file, and rebuilds itself from a peer"),
     LOST_DISK(Target.NODES, "a disk is destroyed, its replica retired, and a new node joins"),
@@ -46,7 +51,9 @@ enum FaultKind {
             "xfs_io",
             "xfsprogs",
             "strace",
-            "strace");
+            "strace",
+            SlowDisk.COMPILER,
+            "gcc libc6-dev");
 
     /** Commands that need root. Many systems allow only root to trace a process that is not its own child. */
     private static final Set<String> NEED_ROOT = Set.of("nft", "mkfs.ext4", "xfs_io", "strace");
@@ -82,6 +89,7 @@ enum FaultKind {
             case PARTITION, ONE_WAY, RING, ISOLATE, ISOLATE_NODE, LOSS -> Set.of(Tool.FIREWALL);
             case DISK_FULL, POWER_LOSS -> Set.of(Tool.DISKS);
             case SKEW, JUMP -> Set.of(Tool.CLOCKS);
+            case SLOW_DISK -> Set.of(Tool.SLOW_DISK);
             case DELAY, KILL, PAUSE, RESTART, UPGRADE, ROLLOUT, FSYNC, CORRUPT, LOST_DISK, LOST_REGION -> Set.of();
         };
     }

@@ -4,6 +4,7 @@ import dev.likewise.simulations.chaos.Firewall.Hop;
 import dev.likewise.simulations.chaos.ProcessSite.Role;
 import dev.likewise.simulations.chaos.ProcessSite.Tool;
 import dev.likewise.simulations.chaos.check.HistoryEvent.Acks;
+import dev.likewise.simulations.process.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class ProcessCluster implements Cluster {
     private final List<ProcessSite> gateways = new ArrayList<>();
     private final Map<String, List<ProcessSite>> cells = new TreeMap<>();
     private final Optional<Firewall> firewall;
+    private final Optional<SlowDisk> slowDisk;
     private final Thread atExit = new Thread(this::closeAtExit, "likewise-chaos-exit");
     private boolean closed;
 
@@ -46,6 +48,8 @@ final class ProcessCluster implements Cluster {
         this.regions = List.copyOf(regions);
         this.acks = acks;
         this.tools = tools;
+        this.slowDisk = tools.contains(Tool.SLOW_DISK) ? Optional.of(new SlowDisk(home)) : Optional.empty();
+        slowDisk.ifPresent(disk -> disk.delay(SlowDisk.READ, SlowDisk.SYNC));
         this.firewall = tools.contains(Tool.FIREWALL) ? Optional.of(Firewall.open()) : Optional.empty();
     }
 
@@ -96,8 +100,8 @@ final class ProcessCluster implements Cluster {
         }
         for (String region : regions) {
             String host = host(region, GATEWAY_HOST);
-            ProcessSite gateway =
-                    new ProcessSite(home, Role.GATEWAY, region, "gateway-" + region, false, host, Set.of());
+            ProcessSite gateway = new ProcessSite(
+                    home, Role.GATEWAY, region, "gateway-" + region, false, host, Set.of(), Optional.empty());
             all.add(gateway);
             gateways.add(gateway);
             if (firewall.isPresent()) {
@@ -110,7 +114,7 @@ final class ProcessCluster implements Cluster {
     }
 
     private ProcessSite addNode(String region, String name, boolean alone, int number) throws IOException {
-        ProcessSite node = new ProcessSite(home, Role.NODE, region, name, alone, host(region, number), tools);
+        ProcessSite node = new ProcessSite(home, Role.NODE, region, name, alone, host(region, number), tools, slowDisk);
         all.add(node);
         node.process().with("--acks=" + acks.label());
         if (acks.isStrict()) {
@@ -118,6 +122,11 @@ final class ProcessCluster implements Cluster {
             node.process().with("--acks-timeout=1s");
         }
         return node;
+    }
+
+    /** Requires {@link Tool#SLOW_DISK}. */
+    SlowDisk slowDisk() {
+        return slowDisk.orElseThrow();
     }
 
     private String host(String region, int number) {

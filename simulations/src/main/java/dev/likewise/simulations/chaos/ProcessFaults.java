@@ -9,6 +9,7 @@ import dev.likewise.simulations.chaos.check.HistoryEvent;
 import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.simulations.process.ChildProcess;
 import dev.likewise.simulations.process.NodeProcess;
+import dev.likewise.simulations.process.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,8 @@ final class ProcessFaults {
 
     /** Opening a store takes about ten syncs, so some recoveries fail, each at a different step, and some succeed. */
     private static final int SYNCS_BETWEEN_FAILURES_MAX = 20;
+
+    private static final int SLOW_READ_MILLIS_MAX = 40;
 
     /** Two such skews together stay below {@code max-clock-drift}. */
     private static final int SKEW_MILLIS_MAX = 200;
@@ -90,6 +93,7 @@ final class ProcessFaults {
             case JUMP -> this::jump;
             case DISK_FULL -> this::fillDisk;
             case FSYNC -> this::failSyncs;
+            case SLOW_DISK -> this::slowDownDisks;
             case POWER_LOSS -> this::powerLoss;
             case CORRUPT -> this::corrupt;
             case LOST_DISK -> this::loseDisk;
@@ -231,6 +235,18 @@ final class ProcessFaults {
         int oneIn = random.nextBoolean() ? 1 : 2 + random.nextInt(SYNCS_BETWEEN_FAILURES_MAX);
         ChildProcess failing = site.process().failSyncs(oneIn);
         return new Injected(site.name() + (oneIn == 1 ? ", all syncs" : ", one sync in " + oneIn), failing::close);
+    }
+
+    private Injected slowDownDisks(SplittableRandom random) throws Exception {
+        Duration read = Duration.ofMillis(random.nextInt(SLOW_READ_MILLIS_MAX / 4, SLOW_READ_MILLIS_MAX + 1));
+        cluster.slowDisk().delay(read, read.dividedBy(4));
+        // The store of a run fits into the caches, so only a restart makes a node read it.
+        Injected killed = Fault.kill(cluster, random);
+        killed.recovery().end();
+        return new Injected(
+                read.toMillis() + " ms per read, and a restart of "
+                        + killed.detail().get(),
+                () -> cluster.slowDisk().delay(SlowDisk.READ, SlowDisk.SYNC));
     }
 
     /**

@@ -3,10 +3,13 @@ package dev.likewise.simulations.chaos;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.process.LoopDisk;
 import dev.likewise.simulations.process.NodeProcess;
+import dev.likewise.simulations.process.SlowDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,7 +30,9 @@ final class ProcessSite implements Site, AutoCloseable {
         /** Each node has a file system of its own. */
         DISKS,
         /** Wall clocks can be offset. */
-        CLOCKS
+        CLOCKS,
+        /** All nodes run on one {@link SlowDisk}. */
+        SLOW_DISK
     }
 
     /** How the process is started. */
@@ -45,7 +50,15 @@ final class ProcessSite implements Site, AutoCloseable {
     private List<NodeProcess> peers = List.of();
 
     /** @param alone whether the region has no other node */
-    ProcessSite(Path home, Role role, String region, String node, boolean alone, String host, Set<Tool> tools)
+    ProcessSite(
+            Path home,
+            Role role,
+            String region,
+            String node,
+            boolean alone,
+            String host,
+            Set<Tool> tools,
+            Optional<SlowDisk> slowDisk)
             throws IOException {
         this.role = role;
         this.region = region;
@@ -59,10 +72,12 @@ final class ProcessSite implements Site, AutoCloseable {
         if (role != Role.GATEWAY) {
             process.with("--chaos=true", "--memory-budget=8MiB");
         }
+        List<String> wrapper = new ArrayList<>();
         if (tools.contains(Tool.CLOCKS)) {
             setClock(0);
             // The monotonic clock is not affected. The library reads the file every second.
-            process.wrappedIn(
+            Collections.addAll(
+                    wrapper,
                     "env",
                     "LD_PRELOAD=" + FAKETIME,
                     "FAKETIME_DONT_FAKE_MONOTONIC=1",
@@ -70,6 +85,9 @@ final class ProcessSite implements Site, AutoCloseable {
                     "FAKETIME_TIMESTAMP_FILE=" + clock,
                     "FAKETIME_CACHE_DURATION=1");
         }
+        slowDisk.ifPresent(
+                slow -> wrapper.addAll(tools.contains(Tool.CLOCKS) ? slow.wrapper(FAKETIME) : slow.wrapper()));
+        process.wrappedIn(wrapper.toArray(String[]::new));
     }
 
     NodeProcess process() {

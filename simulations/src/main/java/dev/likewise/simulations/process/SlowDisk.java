@@ -59,9 +59,10 @@ public final class SlowDisk {
         Files.setPosixFilePermissions(control, PosixFilePermissions.fromString("rw-rw-rw-"));
     }
 
-    /** Returns a command prefix that runs the rest of the command on this disk. */
-    public List<String> wrapper() {
-        return List.of("env", "SLOW_DISK=" + control, "LD_PRELOAD=" + library);
+    /** Returns a command prefix that runs the rest of the command on this disk, with these other preloaded libraries. */
+    public List<String> wrapper(String... others) {
+        return List.of(
+                "env", "SLOW_DISK=" + control, ("LD_PRELOAD=" + library + " " + String.join(" ", others)).strip());
     }
 
     /** Sets the time that is added to each read and each sync. A shorter delay also ends the calls that are waiting. */

@@ -1,0 +1,169 @@
+package dev.likewise.simulations.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.testkit.LenientSettings;
+import dev.likewise.testkit.Slow;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real node whose store is several times as large as its caches. Each post begins with one like. */
+@Slow
+class SlowDiskTest {
+    private static final int POSTS = 200_000;
+    private static final int PIPELINE = 1_000;
+
+    private final int redisPort = NodeProcess.freePort("127.0.0.1");
+    private final LikeClient client = new LikeClient();
+    private final SplittableRandom random = new SplittableRandom(1);
+    private SlowDisk disk;
+    private NodeProcess node;
+
+    /** Long and incompressible, so that few posts fill the caches. */
+    private static String post(int number) {
+        return new SplittableRandom(number).longs(2).mapToObj(Long::toHexString).collect(Collectors.joining());
+    }
+
+    @BeforeEach
+    void fillAndRestart(@TempDir Path home) throws Exception {
+        disk = new SlowDisk(home);
+        node = new NodeProcess(home, "us")
+                .with(LenientSettings.forNode())
+                .with("--memory-budget=8MiB", "--redis=127.0.0.1:" + redisPort)
+                .wrappedIn(disk.wrapper().toArray(String[]::new));
+        start();
+        for (int first = 0; first < POSTS; first += PIPELINE) {
+            assertThat(redis(IntStream.range(first, first + PIPELINE)
+                            .mapToObj(i -> "SADD " + post(i) + " first")
+                            .toList()))
+                    .containsOnly(":1");
+        }
+        node.stop();
+        start();
+    }
+
+    private void start() {
+        node.start(List.of());
+        node.awaitReady();
+        await().until(() -> client.like(node.url(), "hot", "first"));
+    }
+
+    @AfterEach
+    void stop() {
+        disk.delay(Duration.ZERO, Duration.ZERO);
+        node.close();
+    }
+
+    /** Sends commands as one pipeline, and returns their replies. */
+    private List<String> redis(List<String> commands) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", redisPort)) {
+            socket.getOutputStream().write((String.join("\r\n", commands) + "\r\n").getBytes(StandardCharsets.UTF_8));
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .lines()
+                    .limit(commands.size())
+                    .toList();
+        }
+    }
+
+    @Test
+    void pipelinedTapsKeepTheirOrderAndAreReadBackAndSurviveAKill() throws Exception {
+        disk.delay(Duration.ofMillis(3), SlowDisk.SYNC);
+        long readsBefore = disk.reads();
+        Set<String> unliked = new HashSet<>();
+        Set<String> tapped = new HashSet<>();
+        for (int round = 0; round < 20; round++) {
+            List<String> commands = new ArrayList<>();
+            List<String> expected = new ArrayList<>();
+            List<String> posts =
+                    random.ints(100, 0, POSTS).mapToObj(SlowDiskTest::post).toList();
+            while (commands.size() < PIPELINE) {
+                String post = posts.get(random.nextInt(posts.size()));
+                if (random.nextInt(50) == 0) {
+                    commands.add("SCARD " + post);
+                    expected.add(unliked.contains(post) ? ":0" : ":1");
+                } else {
+                    boolean like = unliked.remove(post) || !unliked.add(post);
+                    commands.add((like ? "SADD " : "SREM ") + post + " first");
+                    expected.add(":1");
+                    tapped.add(post);
+                }
+            }
+            assertThat(redis(commands)).isEqualTo(expected);
+        }
+        assertThat(disk.reads() - readsBefore).isGreaterThan(tapped.size());
+
+        node.kill();
+        disk.delay(SlowDisk.READ, SlowDisk.SYNC);
+        start();
+
+        assertThat(redis(tapped.stream().map(post -> "SCARD " + post).toList()))
+                .isEqualTo(tapped.stream()
+                        .map(post -> unliked.contains(post) ? ":0" : ":1")
+                        .toList());
+    }
+
+    @Test
+    void stalledDiskIsReportedBoundsThreadsAndLeavesCachedCountsReadable() throws Exception {
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        assertThat(client.count(node.url(), "hot")).contains(1L);
+        int threads = threads();
+
+        disk.delay(Duration.ofHours(1), Duration.ZERO);
+        List<CompletableFuture<HttpResponse<String>>> cold = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            String page = random.ints(20, 0, POSTS).mapToObj(SlowDiskTest::post).collect(Collectors.joining(","));
+            cold.add(send(http, "GET", "/v1/likes?posts=" + page));
+            cold.add(send(http, "POST", "/v1/posts/" + post(i) + "/likes"));
+        }
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> health().contains("waiting for a disk read"));
+        assertThat(client.count(node.url(), "hot")).contains(1L);
+        assertThat(threads() - threads).isBetween(64, 120);
+
+        disk.delay(Duration.ZERO, Duration.ZERO);
+        assertThat(cold).allMatch(response -> response.join().statusCode() / 100 == 2);
+        assertThat(client.count(node.url(), post(299))).contains(2L);
+        await().until(() -> !health().contains("waiting for a disk read"));
+    }
+
+    private CompletableFuture<HttpResponse<String>> send(HttpClient http, String method, String path) {
+        return http.sendAsync(
+                HttpRequest.newBuilder(URI.create(node.url() + path))
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .header("X-User-Id", "user-" + random.nextInt())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private String health() throws InterruptedException {
+        return client.ask(node.adminUrl() + "/v1/admin/health", "").body();
+    }
+
+    private int threads() {
+        return new File("/proc/" + node.pid() + "/task").list().length;
+    }
+}

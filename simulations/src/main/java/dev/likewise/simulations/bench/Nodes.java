@@ -67,8 +67,10 @@ final class Nodes implements Server {
             this(siblings, otherRegions, measuresAll, settings, List.of(List.of(), List.of()));
         }
 
-        Topology wrappedIn(List<String> first, List<String> others) {
-            return new Topology(siblings, otherRegions, measuresAll, settings, List.of(first, others));
+        /** Returns a copy with more settings, and with these wrappers. */
+        Topology with(List<String> more, List<String> first, List<String> others) {
+            List<String> all = Stream.concat(settings.stream(), more.stream()).toList();
+            return new Topology(siblings, otherRegions, measuresAll, all, List.of(first, others));
         }
 
         static Topology region(int siblings, List<String> settings) {

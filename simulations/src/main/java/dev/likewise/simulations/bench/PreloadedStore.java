@@ -90,13 +90,21 @@ final class PreloadedStore {
 
     private void fill(Path store, String name, Path checkout) throws IOException {
         Path partial = store.resolveSibling(likes + ".partial");
-        Trees.remove(partial);
-        Traffic traffic = Traffic.feedLikes(options.posts(), ids);
+        Path progress = store.resolveSibling(likes + ".progress");
+        // An interrupted fill repeats its last step, whose likes then change nothing.
+        int done = Files.exists(partial) && Files.exists(progress) ? Integer.parseInt(Files.readString(progress)) : 0;
+        if (done == 0) {
+            Trees.remove(partial);
+        }
+        Traffic traffic = Traffic.feedLikes(options.posts(), ids).skip(done);
         Nodes nodes = new Nodes(testbed, name + "-filling-" + likes, checkout, topology, partial);
-        for (int stored = 0; stored < likes; stored += STEP_LIKES) {
+        for (int stored = done; stored < likes; stored += STEP_LIKES) {
             testbed.log("filling " + store + ": " + stored + " likes so far");
             int step = Math.min(STEP_LIKES, likes - stored);
             testbed.fill(nodes.load(Protocol.batch(ids), traffic, Workloads.BATCH_CONNECTIONS), step);
+            // Otherwise a slower peer would fall so far behind that it needs a snapshot.
+            nodes.awaitReplication();
+            Files.writeString(progress, Integer.toString(stored + step));
         }
         if (!nodes.hasCorrectCounts(traffic)) {
             throw new IOException(partial + " does not have the expected counts");
@@ -105,6 +113,7 @@ final class PreloadedStore {
         awaitBackgroundWork(nodes);
         nodes.stop();
         Files.move(partial, store);
+        Files.delete(progress);
     }
 
     /** Waits for compactions, and for the scan with which a node fills its cache after a start. */

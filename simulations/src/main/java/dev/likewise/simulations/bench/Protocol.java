@@ -126,10 +126,14 @@ record Protocol(String name, Wire wire, int operations, Template handshake, Temp
 
     /** Returns likes over TLS with a token and a new idempotency key, for {@link Traffic#signedIn} traffic. */
     static Protocol signedIn(String algorithm) {
+        return signedIn(algorithm, IdFormat.SHORT);
+    }
+
+    static Protocol signedIn(String algorithm, IdFormat ids) {
         String key = "Idempotency-Key: " + KEY + "\r\n";
         return https(
                 algorithm,
-                like -> (like ? "POST" : "DELETE") + " /v1/posts/" + POST + "/likes",
+                like -> (like ? "POST" : "DELETE") + " /v1/posts/" + ids.post + "/likes",
                 key,
                 (out, tap) -> out.writeBytes(tap.credentials));
     }

@@ -20,6 +20,8 @@ final class SlowDiskWorkloads {
     /** The suffix of a contender whose reads are not delayed. Its syncs still are. */
     private static final String FREE_READS = " free reads";
 
+    private static final String FED_BY_PEER = "-with-peer";
+
     private static final int LARGE_STORE_LIKES = 8_000_000;
     private static final String LARGE_STORE_BUDGET = "memory-budget=64MiB";
     private static final int SOAK_LIKES = 200_000_000;
@@ -64,7 +66,7 @@ final class SlowDiskWorkloads {
     private void largeStore() throws IOException {
         int stored = options.likesOr(LARGE_STORE_LIKES);
         List<String> settings = options.settingsOr(LARGE_STORE_BUDGET);
-        List<Nodes> regions = start("", stored, Nodes.Topology.region(options.nodes, settings));
+        List<Nodes> regions = start("", stored, Nodes.Topology.region(options.nodes, settings), List.of());
         regions.forEach(nodes -> likes.put(nodes, newLikes(nodes, LIKES)));
         if (options.with.contains(BenchOptions.POSTGRES)) {
             Server postgres = new Postgres().start(testbed, 2 * options.connections, store, settings);
@@ -75,14 +77,23 @@ final class SlowDiskWorkloads {
         compareHotPost(regions);
         compareRestart(regions);
         regions.forEach(Nodes::stop);
-        compareReplication(start("-with-peer", stored, new Nodes.Topology(options.nodes, 1, false, settings)));
+        Nodes.Topology withPeer = new Nodes.Topology(options.nodes, 1, false, settings);
+        compareReplication(start(FED_BY_PEER, stored, withPeer, List.of()));
+        compareSignedIn(start(
+                "-signed-in",
+                stored,
+                withPeer,
+                List.of(testbed.identityProvider().settings())));
     }
 
-    private List<Nodes> start(String suffix, int stored, Nodes.Topology topology) throws IOException {
+    /** @param more settings that do not apply while the store is filled */
+    private List<Nodes> start(String suffix, int stored, Nodes.Topology topology, List<String> more)
+            throws IOException {
         disk.delay(Duration.ZERO, Duration.ZERO);
         store = new PreloadedStore(testbed, options, stored, IdFormat.REALISTIC, topology);
-        List<String> ofPeer = workload == Workload.SOAK ? disk.wrapper() : List.of();
-        List<Nodes> regions = store.start(suffix, topology.wrappedIn(disk.wrapper(), ofPeer));
+        // A peer that sends the load must not be the bottleneck.
+        List<String> ofPeer = suffix.equals(FED_BY_PEER) ? List.of() : disk.wrapper();
+        List<Nodes> regions = store.start(suffix, topology.with(more, disk.wrapper(), ofPeer));
         regions.forEach(store::awaitBackgroundWork);
         return regions;
     }
@@ -137,6 +148,20 @@ final class SlowDiskWorkloads {
             addContenders(nodes, List.of(nodes.remoteLoad(batch, traffic, Workloads.BATCH_CONNECTIONS)));
         }
         comparison.run();
+        regions.forEach(Nodes::stop);
+    }
+
+    /** Likes as a site sends them: over TLS, with tokens and idempotency keys, and replicated to a second region. */
+    private void compareSignedIn(List<Nodes> regions) throws IOException {
+        begin("signed in");
+        Protocol protocol = Protocol.signedIn(IdentityProvider.ES256, IdFormat.REALISTIC);
+        for (Nodes nodes : regions) {
+            Traffic traffic = Traffic.sessions(options.posts())
+                    .after(store.contents())
+                    .signedIn(testbed.identityProvider().newUsers(IdentityProvider.ES256));
+            addContenders(nodes, List.of(nodes.load(protocol, traffic, options.connections)));
+        }
+        comparison.run();
     }
 
     /** Adds a server with slow reads and with free ones. The first load is measured, and the others run beside it. */
@@ -150,6 +175,7 @@ final class SlowDiskWorkloads {
 
     private Map<String, Double> turn(Server server, List<Load> loads, Duration read) throws IOException {
         disk.delay(read, SlowDisk.SYNC);
+        loads.get(0).prepare(options.turnSeconds());
         Map<String, Double> own = new LinkedHashMap<>();
         Map<String, Double> metrics = Comparison.measure(server.pids(), () -> {
             long reads = disk.reads();
@@ -213,10 +239,8 @@ final class SlowDiskWorkloads {
 
     /** Half of the ceiling, with a peer and with constant upkeep. Both regions have the slow disk. */
     private void soak() throws IOException {
-        List<String> settings = new ArrayList<>(options.settingsOr(SOAK_BUDGET));
-        settings.addAll(StoreWorkloads.CONSTANT_UPKEEP);
-        List<Nodes> regions =
-                start("", options.likesOr(SOAK_LIKES), new Nodes.Topology(options.nodes, 1, false, settings));
+        Nodes.Topology topology = new Nodes.Topology(options.nodes, 1, false, options.settingsOr(SOAK_BUDGET));
+        List<Nodes> regions = start("", options.likesOr(SOAK_LIKES), topology, StoreWorkloads.CONSTANT_UPKEEP);
         begin("likes");
         for (Nodes nodes : regions) {
             Load load = nodes.load(LIKES, Traffic.mixed(options.posts()).after(store.contents()), options.connections);
@@ -231,6 +255,9 @@ final class SlowDiskWorkloads {
     private Map<String, Double> soak(Nodes nodes, Load load) throws IOException {
         Map<String, Double> metrics = new LinkedHashMap<>(Map.of(Result.OFFERED, load.rate()));
         List<Double> lags = new ArrayList<>();
+        for (String figure : StoreWorkloads.UPKEEP_ROWS) {
+            metrics.put(figure, -nodes.metric("likewise_" + figure + "_total"));
+        }
         long reads = disk.reads();
         metrics.putAll(Comparison.measure(nodes.pids(), () -> {
             Generator.Run run = testbed.generator().start(load, Long.MAX_VALUE);
@@ -242,6 +269,9 @@ final class SlowDiskWorkloads {
             metrics.put(DISK_READS + "_both_regions", (disk.reads() - reads) / (double) sample.acknowledged());
             return sample;
         }));
+        for (String figure : StoreWorkloads.UPKEEP_ROWS) {
+            metrics.merge(figure, nodes.metric("likewise_" + figure + "_total"), Double::sum);
+        }
         Result.Summary.of(lags).ifPresent(lag -> {
             metrics.put("lag_median_seconds", lag.median());
             metrics.put("lag_max_seconds", lag.max());

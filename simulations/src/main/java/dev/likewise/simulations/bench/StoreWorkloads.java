@@ -17,7 +17,7 @@ final class StoreWorkloads {
     private static final String NO_UPKEEP = "-no-upkeep";
 
     /** The figures that show how much upkeep has run during a turn. Each is named after a counter of the node. */
-    private static final List<String> UPKEEP_ROWS = List.of("anti_entropy_rows", "audit_rows");
+    static final List<String> UPKEEP_ROWS = List.of("anti_entropy_rows", "audit_rows");
 
     /** The time that thawed nodes get to resume their sessions. They reject the first writes, which is not measured. */
     private static final double THAW_SECONDS = 3;

@@ -101,6 +101,36 @@ class BenchCommandTest {
     }
 
     @Test
+    void largeStoreOnASlowDiskHasEveryPartAndPostgresHasTheSameLikes() throws IOException {
+        assumePackaged();
+        Prerequisites.program("cc", "build-essential");
+        Prerequisites.program("pg_ctlcluster", "postgresql");
+        // Under root, PostgreSQL runs as another user.
+        assertThat(data.toFile().setExecutable(true, false)).isTrue();
+
+        List<Result> results = runAll(Workload.LARGE_STORE, 1_000, new ArrayList<>(), "--slow-disk", "--with=postgres");
+
+        assertThat(results).hasSize(6).allMatch(Result::countsAreCorrect);
+        for (Result result : results.subList(0, 2)) {
+            assertThat(result.rounds(Result.ERRORS, "likewise")).containsExactly(0.0);
+            assertThat(result.rounds(Result.ERRORS, "postgres")).containsExactly(0.0);
+            assertThat(result.rounds("disk_reads", "likewise free reads")).hasSize(1);
+        }
+    }
+
+    @Test
+    void soakOnASlowDiskReportsLagAndARestart() throws IOException {
+        assumePackaged();
+        Prerequisites.program("cc", "build-essential");
+
+        Result result = runBriefly(Workload.SOAK, 1_000, new ArrayList<>(), "--slow-disk");
+
+        assertThat(result.countsAreCorrect()).isTrue();
+        assertThat(result.rounds("lag_max_seconds", "likewise")).hasSize(1);
+        assertThat(result.rounds("ready_seconds", "likewise")).hasSize(1);
+    }
+
+    @Test
     void signedInComparesEachAlgorithmWithHaproxy() throws IOException {
         assumePackaged();
         Prerequisites.program("haproxy", "haproxy");

@@ -595,7 +595,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has been waiting for a disk read for {{ $value | humanizeDuration }}"
-          description: "Requests and replication that need the disk wait, while cached posts are still served. Move clients to another node, and check whether the disk is throttled or failing."
+          description: "Writes, replication and lists may hang. Counts that are in memory are still served. Move clients to another node, and check whether the disk is throttled or failing."
           runbook_url: '{{ range query "likewise:runbooks" }}{{ .Labels.url }}{{ end }}/docs/operate/runbooks/disks#likewisediskreadstalled'
       - alert: LikewiseVerificationOverdue
         expr: |

@@ -131,7 +131,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 has been waiting for a disk read for 30s'
-              description: "Requests and replication that need the disk wait, while cached posts are still served. Move clients to another node, and check whether the disk is throttled or failing."
+              description: "Writes, replication and lists may hang. Counts that are in memory are still served. Move clients to another node, and check whether the disk is throttled or failing."
               runbook_url: http://localhost:8080/docs/operate/runbooks/disks#likewisediskreadstalled
       - eval_time: 3m
         alertname: LikewiseDiskReadStalled

@@ -148,9 +148,10 @@ final class CountLaneSender {
 
     private StepOutcome.Send frame(StepState step, PeerState peer, LogPosition end, Backlog backlog) {
         NavigableMap<Subject, PnVector> entries = new TreeMap<>();
-        backlog.take(step.now.ticks(), end.seq())
-                .forEach(subject ->
-                        entries.put(subject, step.counterEntries(subject).ownedBy(self)));
+        List<Subject> subjects = backlog.take(step.now.ticks(), end.seq());
+        step.loadCounters(subjects);
+        subjects.forEach(
+                subject -> entries.put(subject, step.counterEntries(subject).ownedBy(self)));
         return new StepOutcome.Send(peer.peer, new Message.CountLane(end, entries));
     }
 

@@ -85,6 +85,7 @@ final class RemoteDeltas {
         step.add(delta);
         step.advance(origin, delta.position());
         if (rules.acceptsEntry(origin, self, step.members.isRetired(origin))) {
+            step.loadCounters(decoded.counterEntries().keySet());
             decoded.counterEntries()
                     .forEach((subject, owned) -> owned.forEach((id, entry) -> {
                         CounterEntry held = step.counterEntry(subject, id);

@@ -198,7 +198,9 @@ public final class Replica implements Stepper {
         if (isScanDue(step) && inputs.stream().anyMatch(Input.Proceed.class::isInstance)) {
             advanceScan(step);
         }
-        step.load(tappedKeys(inputs));
+        List<RegisterKey> tapped = tappedKeys(inputs);
+        step.load(tapped);
+        step.loadCounters(tapped.stream().map(RegisterKey::subject).toList());
         Router router = new Router(step);
         inputs.forEach(input -> input.accept(router));
         // During a snapshot merge, counter entries are ahead of the deltas.

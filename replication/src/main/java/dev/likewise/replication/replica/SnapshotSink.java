@@ -301,6 +301,7 @@ final class SnapshotSink {
     }
 
     private void merge(StepState step, DecodedChunk chunk) {
+        step.loadCounters(chunk.counterEntries().keySet());
         chunk.counterEntries()
                 .forEach((subject, entries) -> entries.forEach((replica, entry) -> {
                     if (rules.acceptsEntry(replica, self, step.members.isRetired(replica.owner()))) {

@@ -161,6 +161,22 @@ final class StepState {
         }
     }
 
+    /** Reads the counters of some subjects in one call, which is faster than {@link #counterEntries} if they are on disk. */
+    void loadCounters(Collection<Subject> subjects) {
+        List<Subject> missing = new ArrayList<>();
+        for (Subject subject : subjects) {
+            if (storedCounters.putIfAbsent(subject, PnVector.EMPTY) == null) {
+                missing.add(subject);
+            }
+        }
+        if (!missing.isEmpty()) {
+            List<PnVector> read = store.counters(missing);
+            for (int i = 0; i < missing.size(); i++) {
+                storedCounters.put(missing.get(i), read.get(i));
+            }
+        }
+    }
+
     /** Loads a register that the caller has read from the store during this step. */
     void load(KeyedRegister row) {
         loaded.computeIfAbsent(row.key(), Slot::new).before = row.stored();

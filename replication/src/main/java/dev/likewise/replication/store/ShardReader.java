@@ -59,6 +59,11 @@ public interface ShardReader {
     /** Returns the PN-counter of one subject, or {@link PnVector#EMPTY} if it has no entries. */
     PnVector counterEntries(Subject subject);
 
+    /** Returns the PN-counters of these subjects in the same order. A store may read them concurrently. */
+    default List<PnVector> counters(List<Subject> subjects) {
+        return subjects.stream().map(this::counterEntries).toList();
+    }
+
     /** Like {@link #counterEntries}, but does not block. Returns {@code null} if the lookup may need the disk. */
     default PnVector counterEntriesInMemory(Subject subject) {
         return counterEntries(subject);

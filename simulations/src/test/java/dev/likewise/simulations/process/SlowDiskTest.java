@@ -15,6 +15,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,10 +36,17 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowDiskTest {
     private static final int POSTS = 200_000;
     private static final int PIPELINE = 1_000;
+    private static final String USER = "X-User-Id";
 
     private final int redisPort = NodeProcess.freePort("127.0.0.1");
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final LikeClient client = new LikeClient();
     private final SplittableRandom random = new SplittableRandom(1);
+
+    @TempDir
+    private Path home;
+
     private SlowDisk disk;
     private NodeProcess node;
 
@@ -48,12 +56,9 @@ class SlowDiskTest {
     }
 
     @BeforeEach
-    void fillAndRestart(@TempDir Path home) throws Exception {
+    void fillAndRestart() throws Exception {
         disk = new SlowDisk(home);
-        node = new NodeProcess(home, "us")
-                .with(LenientSettings.forNode())
-                .with("--memory-budget=8MiB", "--redis=127.0.0.1:" + redisPort)
-                .wrappedIn(disk.wrapper().toArray(String[]::new));
+        node = newNode().with("--redis=127.0.0.1:" + redisPort);
         start();
         for (int first = 0; first < POSTS; first += PIPELINE) {
             assertThat(redis(IntStream.range(first, first + PIPELINE)
@@ -63,6 +68,13 @@ class SlowDiskTest {
         }
         node.stop();
         start();
+    }
+
+    private NodeProcess newNode() {
+        return new NodeProcess(home, "us")
+                .with(LenientSettings.forNode())
+                .with("--memory-budget=8MiB")
+                .wrappedIn(disk.wrapper().toArray(String[]::new));
     }
 
     private void start() {
@@ -127,17 +139,14 @@ class SlowDiskTest {
 
     @Test
     void stalledDiskIsReportedBoundsThreadsAndLeavesCachedCountsReadable() throws Exception {
-        HttpClient http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         assertThat(client.count(node.url(), "hot")).contains(1L);
         int threads = threads();
 
         disk.delay(Duration.ofHours(1), Duration.ZERO);
         List<CompletableFuture<HttpResponse<String>>> cold = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            String page = random.ints(20, 0, POSTS).mapToObj(SlowDiskTest::post).collect(Collectors.joining(","));
-            cold.add(send(http, "GET", "/v1/likes?posts=" + page));
-            cold.add(send(http, "POST", "/v1/posts/" + post(i) + "/likes"));
+            cold.add(send("GET", page(20), USER, "reader"));
+            cold.add(send("POST", "/v1/posts/" + post(i) + "/likes", USER, "user-" + i));
         }
 
         await().atMost(Duration.ofMinutes(1)).until(() -> health().contains("waiting for a disk read"));
@@ -150,11 +159,47 @@ class SlowDiskTest {
         await().until(() -> !health().contains("waiting for a disk read"));
     }
 
-    private CompletableFuture<HttpResponse<String>> send(HttpClient http, String method, String path) {
+    @Test
+    void stalledScanIsReported() {
+        disk.delay(Duration.ofHours(1), Duration.ZERO);
+        for (int i = 0; i < 3; i++) {
+            var unused = send("GET", "/v1/posts/" + post(i) + "/likers", USER, "reader");
+        }
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> health().contains("waiting for a disk read"));
+    }
+
+    @Test
+    void coldPagesOfOneClientDoNotStarveThoseOfAnother() throws Exception {
+        // Without authentication, all callers count as one back end.
+        node.stop();
+        Files.move(home.resolve("us-1.log"), home.resolve("first.log"));
+        Path key = Files.writeString(home.resolve("visitor.key"), "k".repeat(32));
+        node = newNode().with("--auth=visitor", "--visitor-key-file=" + key, "--trusted-proxies=127.0.0.1/32");
+        node.start(List.of());
+        node.awaitReady();
+        disk.delay(Duration.ofMillis(20), Duration.ZERO);
+        List<CompletableFuture<HttpResponse<String>>> flood = IntStream.range(0, 100)
+                .mapToObj(i -> send("GET", page(200), "X-Forwarded-For", "10.1.0.1"))
+                .toList();
+        CompletableFuture.anyOf(flood.toArray(CompletableFuture[]::new)).join();
+
+        assertThat(send("GET", page(20), "X-Forwarded-For", "10.2.0.1").join().statusCode())
+                .isEqualTo(200);
+        assertThat(flood).filteredOn(CompletableFuture::isDone).hasSizeLessThan(flood.size() / 2);
+    }
+
+    private String page(int posts) {
+        return random.ints(posts, 0, POSTS)
+                .mapToObj(SlowDiskTest::post)
+                .collect(Collectors.joining(",", "/v1/likes?posts=", ""));
+    }
+
+    private CompletableFuture<HttpResponse<String>> send(String method, String path, String header, String value) {
         return http.sendAsync(
                 HttpRequest.newBuilder(URI.create(node.url() + path))
                         .method(method, HttpRequest.BodyPublishers.noBody())
-                        .header("X-User-Id", "user-" + random.nextInt())
+                        .header(header, value)
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
     }

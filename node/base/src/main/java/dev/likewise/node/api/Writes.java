@@ -16,8 +16,8 @@ public interface Writes {
 
     /**
      * Like {@link #submit(PendingWrite)}, for a caller that limits its writes in flight. Under overload, such a write
-     * is delayed rather than rejected, until the queue is full. Both kinds share one queue, and keep
-     * their order.
+     * is delayed rather than rejected, until the queue is full. Writes of both kinds that have the same
+     * element, such as a user, keep their order within a shard. Others may overtake one that waits for the disk.
      */
     default SubmitResult submitBulk(PendingWrite write) {
         return submit(write);

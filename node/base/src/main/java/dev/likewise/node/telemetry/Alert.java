@@ -289,7 +289,7 @@ public enum Alert {
             ZERO,
             "{} has been waiting for a disk read for {}",
             UNKNOWN,
-            "Requests and replication that need the disk wait, while cached posts are still served.",
+            "Writes, replication and lists may hang. Counts that are in memory are still served.",
             "Move clients to another node, and check whether the disk is throttled or failing."),
     VERIFICATION_OVERDUE(
             WARNING,

@@ -1,23 +1,17 @@
 package dev.likewise.node.runtime.engine;
 
-import dev.likewise.node.telemetry.Alert;
-import dev.likewise.node.telemetry.Formats;
-import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
-import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -50,7 +44,7 @@ public final class DiskReads implements Monitored {
         BULK_WRITE,
         /** Deltas from a peer. */
         REPLICATION,
-        /** A step on a writer thread, usually one that purges tombstones or merges a snapshot. */
+        /** A step on a writer thread, which does background work or whose prefetched rows have been evicted. */
         STEP
     }
 
@@ -85,9 +79,6 @@ public final class DiskReads implements Monitored {
     private volatile Executor threads = Runnable::run;
 
     // Guarded by this, as are the lanes and the batches.
-    /** Oldest first. */
-    private final Set<Batch> unfinished = new LinkedHashSet<>();
-
     private int unstarted;
     private int nextLane;
     private int running;
@@ -151,7 +142,6 @@ public final class DiskReads implements Monitored {
     private synchronized Batch add(Waiter waiter, List<Runnable> reads) {
         Batch batch = new Batch(lanes.get(waiter.ordinal()), reads);
         batch.lane.turns.add(batch);
-        unfinished.add(batch);
         unstarted += reads.size();
         return batch;
     }
@@ -235,7 +225,6 @@ public final class DiskReads implements Monitored {
         if (--batch.unfinished > 0) {
             return false;
         }
-        unfinished.remove(batch);
         batch.lane.batches++;
         batch.lane.waitedNanos += System.nanoTime() - batch.startNanos;
         return true;
@@ -250,31 +239,7 @@ public final class DiskReads implements Monitored {
         for (Waiter waiter : Waiter.values()) {
             Lane lane = lanes.get(waiter.ordinal());
             waits.is(lane.batches, "waiter", MetricWriter.label(waiter));
-            seconds.is(seconds(lane.waitedNanos), "waiter", MetricWriter.label(waiter));
+            seconds.is(MetricWriter.seconds(Duration.ofNanos(lane.waitedNanos)), "waiter", MetricWriter.label(waiter));
         }
-        out.gauge("likewise_read_wait_oldest_seconds", "Age of the oldest wait for the disk that has not ended.")
-                .is(
-                        unfinished.isEmpty()
-                                ? 0
-                                : seconds(System.nanoTime()
-                                        - unfinished.iterator().next().startNanos));
-    }
-
-    @Override
-    public void checkHealth(HealthCheck check) {
-        double waited =
-                check.metrics().value("likewise_read_wait_oldest_seconds").orElse(0);
-        if (waited > Threshold.READ_STALL_SECONDS.value()) {
-            check.raise(
-                    Alert.DISK_READ_STALLED,
-                    "",
-                    List.of(check.diskErrorStep()),
-                    check.node(),
-                    Formats.duration(waited));
-        }
-    }
-
-    private static double seconds(long nanos) {
-        return nanos / (double) TimeUnit.SECONDS.toNanos(1);
     }
 }

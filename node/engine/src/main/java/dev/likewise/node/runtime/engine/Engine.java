@@ -478,6 +478,5 @@ public final class Engine implements Monitored {
     public void checkHealth(HealthCheck check) {
         faults.checkHealth(check);
         counters.checkHealth(check);
-        recovery.current().store().diskReads().checkHealth(check);
     }
 }

@@ -246,7 +246,8 @@ final class Writer implements Runnable {
             return;
         }
         sync();
-        if (!stopping && (longWorkPause > 0 || !driver.hasBackgroundWork())) {
+        boolean maySleep = !stopping || (!mailbox.isEmpty() && mailbox.hasNoReadyInput());
+        if (maySleep && (longWorkPause > 0 || !driver.hasBackgroundWork())) {
             long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));
             long idleSinceNanos = System.nanoTime();
             long untilDue = driver.hasUpkeep() ? Math.min(untilTick, upkeepDueNanos - idleSinceNanos) : untilTick;

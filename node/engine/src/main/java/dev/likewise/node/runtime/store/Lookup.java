@@ -16,4 +16,9 @@ record Lookup(boolean isKnown, byte[] value) {
     static Lookup of(byte[] value) {
         return value == null ? ABSENT : new Lookup(true, value);
     }
+
+    /** Returns this lookup, or {@code null} if it is not known. */
+    Lookup orNull() {
+        return isKnown ? this : null;
+    }
 }

@@ -339,6 +339,11 @@ public final class RocksNodeStore implements EngineStore {
         return diskReads;
     }
 
+    /** Returns for how long the oldest read on any thread has been waiting for the disk, or zero. Never blocks. */
+    public Duration oldestRead() {
+        return database.tables().oldestRead();
+    }
+
     @Override
     public List<String> possibleElements(Subject subject, List<String> elements) {
         return filter.current().possibleElements(subject, elements);

@@ -31,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Reads one shard, either its current rows or those of a {@link #readSnapshot}. Only a read snapshot holds native
@@ -105,8 +106,7 @@ final class RocksShardReader implements ShardReader {
 
     /** Returns null if the lookup needs the disk. */
     private Lookup peek(RegisterKey key) {
-        Lookup found = mayHold(key) ? database.peek(Family.REGISTERS, rowOf(key)) : Lookup.ABSENT;
-        return found.isKnown() ? found : null;
+        return mayHold(key) ? database.peek(Family.REGISTERS, rowOf(key)).orNull() : Lookup.ABSENT;
     }
 
     private byte[] rowOf(RegisterKey key) {
@@ -185,7 +185,24 @@ final class RocksShardReader implements ShardReader {
     public PnVector counterEntries(Subject subject) {
         database.requireOpen();
         byte[] row = counterKey(subject);
-        return counter(subject, row, shared.counters().get(row, () -> database.get(Family.COUNTERS, row)));
+        return counter(subject, row, storedCounter(row));
+    }
+
+    @Override
+    public List<PnVector> counters(List<Subject> subjects) {
+        database.requireOpen();
+        List<byte[]> rows = subjects.stream().map(this::counterKey).toList();
+        RowCache cache = shared.counters();
+        List<Lookup> values = shared.diskReads()
+                .loadAll(Waiter.STEP, rows, row -> cache.find(row).orNull(), row -> Lookup.of(storedCounter(row)));
+        return IntStream.range(0, rows.size())
+                .mapToObj(
+                        i -> counter(subjects.get(i), rows.get(i), values.get(i).value()))
+                .toList();
+    }
+
+    private byte[] storedCounter(byte[] row) {
+        return shared.counters().get(row, () -> database.get(Family.COUNTERS, row));
     }
 
     @Override

@@ -222,6 +222,10 @@ final class SavedFilter {
      * meantime. Blocks.
      */
     synchronized void rebuild() throws IOException {
+        saved = Set.of();
+        Files.deleteIfExists(unfinished);
+        Files.deleteIfExists(file);
+        DataDirectory.sync(database.dir());
         RegisterFilter empty = newFilter();
         isFlushed = false;
         replacing.writeLock().lock();
@@ -230,10 +234,6 @@ final class SavedFilter {
         } finally {
             replacing.writeLock().unlock();
         }
-        saved = Set.of();
-        Files.deleteIfExists(unfinished);
-        Files.deleteIfExists(file);
-        DataDirectory.sync(database.dir());
         database.flush();
         isFlushed = true;
         complete();

@@ -6,6 +6,7 @@ import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -96,6 +97,7 @@ final class Tables implements AutoCloseable {
 
     private final CloseGuard guard = new CloseGuard();
     private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
+    private final PendingReads pending = new PendingReads();
     private final LongAdder reads = new LongAdder();
     private final CompletableFuture<String> damage = new CompletableFuture<>();
     private final AtomicBoolean suspect = new AtomicBoolean();
@@ -238,6 +240,13 @@ final class Tables implements AutoCloseable {
         }
     }
 
+    private <T> T readDisk(Family family, Read<T> read) {
+        try (PendingReads.Reader reader = pending.open()) {
+            reader.begin();
+            return read(family, read);
+        }
+    }
+
     private StoreException unreadable(Family family, RocksDBException e) {
         record(e);
         String message = "cannot read " + family.label() + " in " + dir + " (" + e.getMessage() + ")";
@@ -274,7 +283,7 @@ final class Tables implements AutoCloseable {
 
     private byte[] get(Family family, byte[] key, ReadOptions options) {
         reads.increment();
-        return read(family, () -> rocks.get(handles.get(family), options, key));
+        return readDisk(family, () -> rocks.get(handles.get(family), options, key));
     }
 
     /** Reads one row from memory only; never waits for the disk. */
@@ -307,6 +316,7 @@ final class Tables implements AutoCloseable {
 
         private final Family family;
         private final boolean descending;
+        private final PendingReads.Reader reader;
         private final NativeStack owned = new NativeStack();
         private final RocksIterator rows;
         private final byte[] keyBuffer = new byte[2 * Keys.CAPACITY];
@@ -322,10 +332,12 @@ final class Tables implements AutoCloseable {
                     owned.add(options.get())
                             .setIterateLowerBound(owned.add(new Slice(range.from())))
                             .setIterateUpperBound(owned.add(new Slice(range.to())))));
+            this.reader = pending.open();
         }
 
         @Override
         public void seek(byte[] target) {
+            reader.begin();
             if (descending) {
                 rows.seekForPrev(target);
             } else {
@@ -339,6 +351,7 @@ final class Tables implements AutoCloseable {
 
         @Override
         public void next() {
+            reader.begin();
             if (descending) {
                 rows.prev();
             } else {
@@ -354,6 +367,7 @@ final class Tables implements AutoCloseable {
         }
 
         private void moved() {
+            reader.end();
             key = rows.isValid() ? readKey() : null;
             if (key == null) {
                 try {
@@ -376,6 +390,7 @@ final class Tables implements AutoCloseable {
 
         @Override
         public void close() {
+            reader.close();
             owned.close();
             guard.leave();
         }
@@ -493,7 +508,7 @@ final class Tables implements AutoCloseable {
 
     /** Returns the approximate size of a key range in bytes, in table files and memtables. */
     long approximateBytes(Family family, RowCursor.Range keys) {
-        return read(family, () -> {
+        return readDisk(family, () -> {
             try (Slice first = new Slice(keys.from());
                     Slice end = new Slice(keys.to())) {
                 Range range = new Range(first, end);
@@ -577,6 +592,11 @@ final class Tables implements AutoCloseable {
     /** Returns the number of lookups and scans since the tables were opened. */
     long reads() {
         return reads.sum();
+    }
+
+    /** See {@link PendingReads#oldest}. */
+    Duration oldestRead() {
+        return pending.oldest();
     }
 
     /** Returns the sum of some of RocksDB's counters. */

@@ -198,9 +198,7 @@ public final class Replica implements Stepper {
         if (isScanDue(step) && inputs.stream().anyMatch(Input.Proceed.class::isInstance)) {
             advanceScan(step);
         }
-        List<RegisterKey> tapped = tappedKeys(inputs);
-        step.load(tapped);
-        step.loadCounters(tapped.stream().map(RegisterKey::subject).toList());
+        loadTapped(step, inputs);
         Router router = new Router(step);
         inputs.forEach(input -> input.accept(router));
         // During a snapshot merge, counter entries are ahead of the deltas.
@@ -247,14 +245,17 @@ public final class Replica implements Stepper {
         return onlyUpkeep;
     }
 
-    private static List<RegisterKey> tappedKeys(List<Input> inputs) {
+    private static void loadTapped(StepState step, List<Input> inputs) {
         List<RegisterKey> keys = new ArrayList<>(inputs.size());
+        List<Subject> subjects = new ArrayList<>(inputs.size());
         for (Input input : inputs) {
             if (input instanceof Input.LocalWrite write) {
                 keys.add(write.key());
+                subjects.add(write.key().subject());
             }
         }
-        return keys;
+        step.load(keys);
+        step.loadCounters(subjects);
     }
 
     /** Runs the periodic work. */

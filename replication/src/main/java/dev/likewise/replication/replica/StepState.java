@@ -163,7 +163,7 @@ final class StepState {
 
     /** Reads the counters of some subjects in one call, which is faster than {@link #counterEntries} if they are on disk. */
     void loadCounters(Collection<Subject> subjects) {
-        List<Subject> missing = new ArrayList<>();
+        List<Subject> missing = new ArrayList<>(subjects.size());
         for (Subject subject : subjects) {
             if (storedCounters.putIfAbsent(subject, PnVector.EMPTY) == null) {
                 missing.add(subject);

@@ -69,6 +69,11 @@ public interface ShardReader {
         return counterEntries(subject);
     }
 
+    /** Returns whether {@link #counterEntries} would not need the disk at present. Does not block. */
+    default boolean isCounterInMemory(Subject subject) {
+        return true;
+    }
+
     /**
      * Returns consecutive deltas of one origin.
      *

@@ -91,7 +91,7 @@ final class Prefetch {
 
     void addCounter(int shard, Subject subject) {
         ShardReader reader = store.shard(shard);
-        if (reader.counterEntriesInMemory(subject) == null) {
+        if (!reader.isCounterInMemory(subject)) {
             missingCounters = missingCounters == null ? new HashSet<>() : missingCounters;
             if (missingCounters.add(new Counter(shard, subject))) {
                 counters.countMisses.increment();

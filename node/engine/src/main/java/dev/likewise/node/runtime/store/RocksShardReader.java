@@ -31,7 +31,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Reads one shard, either its current rows or those of a {@link #readSnapshot}. Only a read snapshot holds native
@@ -185,24 +184,13 @@ final class RocksShardReader implements ShardReader {
     public PnVector counterEntries(Subject subject) {
         database.requireOpen();
         byte[] row = counterKey(subject);
-        return counter(subject, row, storedCounter(row));
+        return counter(subject, row, shared.counters().get(row, () -> database.get(Family.COUNTERS, row)));
     }
 
     @Override
     public List<PnVector> counters(List<Subject> subjects) {
         database.requireOpen();
-        List<byte[]> rows = subjects.stream().map(this::counterKey).toList();
-        RowCache cache = shared.counters();
-        List<Lookup> values = shared.diskReads()
-                .loadAll(Waiter.STEP, rows, row -> cache.find(row).orNull(), row -> Lookup.of(storedCounter(row)));
-        return IntStream.range(0, rows.size())
-                .mapToObj(
-                        i -> counter(subjects.get(i), rows.get(i), values.get(i).value()))
-                .toList();
-    }
-
-    private byte[] storedCounter(byte[] row) {
-        return shared.counters().get(row, () -> database.get(Family.COUNTERS, row));
+        return shared.diskReads().loadAll(Waiter.STEP, subjects, this::counterEntriesInMemory, this::counterEntries);
     }
 
     @Override
@@ -211,6 +199,11 @@ final class RocksShardReader implements ShardReader {
         byte[] row = counterKey(subject);
         Lookup cached = shared.counters().find(row);
         return cached.isKnown() ? counter(subject, row, cached.value()) : null;
+    }
+
+    @Override
+    public boolean isCounterInMemory(Subject subject) {
+        return shared.counters().knows(() -> counterKey(subject));
     }
 
     private byte[] counterKey(Subject subject) {

@@ -53,6 +53,7 @@ final class RowCache {
     private final Object[] stripes = Stream.generate(Object::new).limit(STRIPES).toArray();
 
     private volatile boolean preloaded;
+    private volatile boolean hasEvicted;
     /** The number of rows that did not fit. Used only by the preloading thread. */
     private long overflows;
 
@@ -68,6 +69,18 @@ final class RowCache {
 
     private int indexOf(byte[] key, int from, int to) {
         return (int) ((Integer.toUnsignedLong(Keys.hash(key, from, to)) * buckets.length) >>> Integer.SIZE);
+    }
+
+    /** Returns whether {@link #find} would know a row. It is cheaper, and does not count as a use. */
+    boolean knows(Supplier<byte[]> row) {
+        if (preloaded && !hasEvicted) {
+            return true;
+        }
+        byte[] key = row.get();
+        int index = indexOf(key, 0, key.length);
+        synchronized (stripes[index % STRIPES]) {
+            return entryOf(buckets[index], key, 0, key.length) >= 0 || (preloaded && isComplete(buckets[index]));
+        }
     }
 
     /** Looks a row up without blocking on the disk. */
@@ -193,6 +206,9 @@ final class RowCache {
             U16.set(bucket, at + 2, (char) (valueLength + 1));
             System.arraycopy(row, from, bucket, at + ENTRY_HEADER_BYTES, length - ENTRY_HEADER_BYTES);
             setUsed(bucket, used(bucket) + length);
+        }
+        if (!hasEvicted && !isComplete(bucket)) {
+            hasEvicted = true;
         }
         if (buckets[index] != bucket) {
             // Storing even an unchanged reference would make the garbage collector rescan this part of the array.

@@ -48,7 +48,7 @@ final class ColdPosts {
             Object subject = row instanceof RegisterKey key ? key.subject() : row;
             Runnable read = subject instanceof Subject post ? reads.get(post.id()) : null;
             if (read != null && method.getName().endsWith("InMemory")) {
-                return null;
+                return method.getReturnType() == boolean.class ? Boolean.FALSE : null;
             } else if (read != null) {
                 readFromDisk(((Subject) subject).id(), read);
             }

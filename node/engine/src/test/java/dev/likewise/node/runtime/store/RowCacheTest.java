@@ -43,6 +43,7 @@ class RowCacheTest {
             }
             int key = random.nextInt(keys);
             Lookup found = cache.find(key(key));
+            assertThat(cache.knows(() -> key(key))).isEqualTo(found.isKnown());
             if (found.isKnown()) {
                 assertThat(found.value()).as("seed %s, step %s", seed, step).isEqualTo(stored.get(key));
             }

@@ -151,12 +151,12 @@ final class SlowDiskWorkloads {
         regions.forEach(Nodes::stop);
     }
 
-    /** Likes as a site sends them: over TLS, with tokens and idempotency keys, and replicated to a second region. */
+    /** Likes as a site sends them: over TLS, each with a new token and an idempotency key, and replicated to a second region. */
     private void compareSignedIn(List<Nodes> regions) throws IOException {
         begin("signed in");
         Protocol protocol = Protocol.signedIn(IdentityProvider.ES256, IdFormat.REALISTIC);
         for (Nodes nodes : regions) {
-            Traffic traffic = Traffic.sessions(options.posts())
+            Traffic traffic = Traffic.likes(options.posts())
                     .after(store.contents())
                     .signedIn(testbed.identityProvider().newUsers(IdentityProvider.ES256));
             addContenders(nodes, List.of(nodes.load(protocol, traffic, options.connections)));
@@ -169,17 +169,18 @@ final class SlowDiskWorkloads {
         disk.delay(Duration.ZERO, SlowDisk.SYNC);
         testbed.warmUp(server, loads.get(0));
         loads.forEach(load -> comparison.check(server, load.traffic()));
-        comparison.addTurn(server.name(), () -> turn(server, loads, SlowDisk.READ));
-        comparison.addTurn(server.name() + FREE_READS, () -> turn(server, loads, Duration.ZERO));
+        comparison.addTurn(server.name(), () -> turn(server, loads, SlowDisk.READ, options.turnSeconds()));
+        comparison.addTurn(server.name() + FREE_READS, () -> turn(server, loads, Duration.ZERO, options.turnSeconds()));
     }
 
-    private Map<String, Double> turn(Server server, List<Load> loads, Duration read) throws IOException {
+    private Map<String, Double> turn(Server server, List<Load> loads, Duration read, double seconds)
+            throws IOException {
         disk.delay(read, SlowDisk.SYNC);
-        loads.get(0).prepare(options.turnSeconds());
+        loads.get(0).prepare(seconds);
         Map<String, Double> own = new LinkedHashMap<>();
         Map<String, Double> metrics = Comparison.measure(server.pids(), () -> {
             long reads = disk.reads();
-            List<Sample> samples = testbed.generator().run(loads, options.turnSeconds());
+            List<Sample> samples = testbed.generator().run(loads, seconds);
             long ended = System.nanoTime();
             server.awaitReplication();
             Sample sample = samples.get(0);
@@ -197,15 +198,20 @@ final class SlowDiskWorkloads {
         return metrics;
     }
 
-    /** A restarted node is measured once it has been under load for {@code --warm-up}. */
+    /**
+     * A restarted node is measured once it has been under load for {@code --warm-up}. That turn and the one for the
+     * steady rate are as long as the warm-up, so that both include compactions.
+     */
     private void compareRestart(List<Nodes> regions) throws IOException {
         begin("restart");
         for (Nodes nodes : regions) {
             Load load = likes.get(nodes);
-            double steady = comparison.ceiling(nodes, load);
+            comparison.check(nodes, load.traffic());
+            double seconds = Math.max(options.turnSeconds(), options.warmUpSeconds());
+            double steady = turn(nodes, List.of(load), SlowDisk.READ, seconds).get(Result.RATE);
             for (int round = 0; round < options.rounds; round++) {
                 Map<String, Double> restart = restart(nodes, load, steady);
-                restart.putAll(turn(nodes, List.of(load), SlowDisk.READ));
+                restart.putAll(turn(nodes, List.of(load), SlowDisk.READ, seconds));
                 restart.put("of_steady_rate", restart.get(Result.RATE) / steady);
                 result.add(nodes.name(), restart);
             }

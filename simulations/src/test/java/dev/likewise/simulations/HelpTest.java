@@ -52,7 +52,7 @@ class HelpTest {
                 likewise: --seed: 'x' (expected: a whole number): see 'likewise sim --help'
                 likewise: sim has no option '--sedes': did you mean '--seed'? See 'likewise sim --help'
                 likewise: --seeds: 0 (expected: 1 or more)
-                likewise: --faults: quake (expected: all, or one of partition,one-way,ring,isolate,loss,delay,kill,pause,restart,skew,jump,disk-full,fsync,power-loss,corrupt,lost-disk)
+                likewise: --faults: quake (expected: all, or one of partition,one-way,ring,isolate,loss,delay,kill,pause,restart,skew,jump,disk-full,fsync,slow-disk,power-loss,corrupt,lost-disk)
                 """);
     }
 }

@@ -9,6 +9,7 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -91,7 +92,7 @@ class SlowDiskTest {
 
     /** Sends commands as one pipeline, and returns their replies. */
     private List<String> redis(List<String> commands) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", redisPort)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), redisPort)) {
             socket.getOutputStream().write((String.join("\r\n", commands) + "\r\n").getBytes(StandardCharsets.UTF_8));
             return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
                     .lines()

@@ -7,13 +7,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Runs blocking reads concurrently, because a cloud disk takes about as long for many reads as for one. RocksDB's
@@ -73,8 +74,9 @@ public final class DiskReads implements Monitored {
 
     private record Read(Batch batch, Runnable task) {}
 
-    private final List<Lane> lanes =
-            Stream.generate(Lane::new).limit(Waiter.values().length).toList();
+    private static final List<Waiter> WAITERS = List.of(Waiter.values());
+
+    private final Map<Waiter, Lane> lanes = new EnumMap<>(Waiter.class);
 
     private volatile Executor threads = Runnable::run;
 
@@ -83,6 +85,10 @@ public final class DiskReads implements Monitored {
     private int nextLane;
     private int running;
     private int waking;
+
+    public DiskReads() {
+        WAITERS.forEach(waiter -> lanes.put(waiter, new Lane()));
+    }
 
     /** Uses this executor from now on, which should have {@link #THREADS} threads. Until then, callers do the reads. */
     public void runOn(Executor executor) {
@@ -140,7 +146,7 @@ public final class DiskReads implements Monitored {
     }
 
     private synchronized Batch add(Waiter waiter, List<Runnable> reads) {
-        Batch batch = new Batch(lanes.get(waiter.ordinal()), reads);
+        Batch batch = new Batch(lanes.get(waiter), reads);
         batch.lane.turns.add(batch);
         unstarted += reads.size();
         return batch;
@@ -188,10 +194,12 @@ public final class DiskReads implements Monitored {
             running--;
             return null;
         }
-        do {
-            nextLane = (nextLane + 1) % lanes.size();
-        } while (lanes.get(nextLane).turns.isEmpty());
-        return takeFrom(lanes.get(nextLane).turns.element());
+        Batch next = null;
+        while (next == null) {
+            nextLane = (nextLane + 1) % WAITERS.size();
+            next = lanes.get(WAITERS.get(nextLane)).turns.peek();
+        }
+        return takeFrom(next);
     }
 
     /** Returns the next read of a batch, or null if all have started. The batch moves to the end of its lane. */
@@ -236,8 +244,8 @@ public final class DiskReads implements Monitored {
                 "likewise_read_waits_total", "Requests, peer messages and steps that needed rows from the disk.");
         MetricWriter.Metric seconds =
                 out.counter("likewise_read_wait_seconds_total", "Time for which they waited for those rows.");
-        for (Waiter waiter : Waiter.values()) {
-            Lane lane = lanes.get(waiter.ordinal());
+        for (Waiter waiter : WAITERS) {
+            Lane lane = lanes.get(waiter);
             waits.is(lane.batches, "waiter", MetricWriter.label(waiter));
             seconds.is(MetricWriter.seconds(Duration.ofNanos(lane.waitedNanos)), "waiter", MetricWriter.label(waiter));
         }

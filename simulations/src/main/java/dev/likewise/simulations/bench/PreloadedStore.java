@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The data of a region that has accepted the first so many of {@link Traffic#feedLikes}. Filling it is slow, so it is kept
- * between runs in a directory that is named after the number of likes, and nodes only ever run on copies.
+ * The data of a region that has accepted a given number of likes. Filling it is slow, so it is kept between runs
+ * in a directory that is named after the number of likes, and nodes only ever run on copies.
  */
 final class PreloadedStore {
     /** The progress of a fill is logged after this many likes. */
@@ -42,7 +42,11 @@ final class PreloadedStore {
 
     /** Returns the stored likes, as traffic that has ended. */
     Traffic contents() {
-        return Traffic.feedLikes(options.posts(), ids).skip(likes);
+        return traffic().skip(likes);
+    }
+
+    private Traffic traffic() {
+        return ids == IdFormat.SHORT ? Traffic.feedLikes(options.posts()) : Traffic.evenLikes(options.posts(), likes);
     }
 
     String description() {
@@ -51,7 +55,7 @@ final class PreloadedStore {
 
     /** Writes the stored likes to a file, as lines of a post, a tab and a user. */
     void export(Path file) throws IOException {
-        Traffic traffic = Traffic.feedLikes(options.posts(), ids);
+        Traffic traffic = traffic();
         Traffic.Tap tap = new Traffic.Tap();
         try (Writer out = Files.newBufferedWriter(file)) {
             for (int i = 0; i < likes; i++) {
@@ -96,7 +100,7 @@ final class PreloadedStore {
         if (done == 0) {
             Trees.remove(partial);
         }
-        Traffic traffic = Traffic.feedLikes(options.posts(), ids).skip(done);
+        Traffic traffic = traffic().skip(done);
         Nodes nodes = new Nodes(testbed, name + "-filling-" + likes, checkout, topology, partial);
         for (int stored = done; stored < likes; stored += STEP_LIKES) {
             testbed.log("filling " + store + ": " + stored + " likes so far");

@@ -23,7 +23,7 @@ abstract class Traffic {
 
     private static final int SCATTERED_USERS = 1_000_000;
 
-    /** The posts below {@link #POSTS_MAX} belong to {@link #feedLikes}, which needs the same posts in each run. */
+    /** The posts below {@link #POSTS_MAX} belong to a {@link PreloadedStore}, which needs the same posts in each run. */
     private static final AtomicInteger UNUSED_POST = new AtomicInteger(POSTS_MAX);
 
     /** The current tap of one connection, and the connection's state. */
@@ -160,9 +160,9 @@ abstract class Traffic {
         };
     }
 
-    /** The data of a {@link PreloadedStore}: one user after the other likes {@link #LIKES_PER_READER} posts. */
-    static Traffic feedLikes(int posts, IdFormat ids) {
-        return new Traffic(0, posts, ids) {
+    /** The data of a {@link PreloadedStore} with short ids: one user after the other likes {@link #LIKES_PER_READER} posts. */
+    static Traffic feedLikes(int posts) {
+        return new Traffic(0, posts, IdFormat.SHORT) {
             private final int[] liked = new int[LIKES_PER_READER];
             private int drawn;
             private int user;
@@ -174,6 +174,20 @@ abstract class Traffic {
                     user = newUser();
                 }
                 set(tap, storedPost(posts, liked, index), user, 1);
+            }
+        };
+    }
+
+    /**
+     * The data of a {@link PreloadedStore} with realistic ids: all posts get the same share of so many likes, and each
+     * user has {@link #LIKES_PER_READER}. One post follows the other, so that the fill does not read counters from disk.
+     */
+    static Traffic evenLikes(int posts, int likes) {
+        int readers = likes / LIKES_PER_READER;
+        return new Traffic(0, posts, IdFormat.REALISTIC) {
+            @Override
+            void draw(Tap tap) {
+                set(tap, (int) (total() * posts / likes), total() < readers ? newUser() : (int) (total() % readers), 1);
             }
         };
     }

@@ -13,6 +13,7 @@ class TrafficTest {
     private static final int TAPS = 20_000;
 
     private final Map<String, Set<Integer>> likers = new HashMap<>();
+    private IdFormat ids = IdFormat.SHORT;
     private int unlikes;
     private int repeats;
 
@@ -43,17 +44,29 @@ class TrafficTest {
 
     @Test
     void eachTapOfFeedAndSessionsChangesALike() {
-        play(Traffic.feedLikes(1_000, IdFormat.SHORT));
+        play(Traffic.feedLikes(1_000));
         play(Traffic.sessions(100));
 
         assertThat(repeats).isZero();
     }
 
     @Test
+    void evenLikesGiveAllPostsAndAllUsersTheSameShare() {
+        ids = IdFormat.REALISTIC;
+        List<Long> counts = play(Traffic.evenLikes(1_000, TAPS));
+
+        assertThat(counts).containsOnly(TAPS / 1_000L);
+        assertThat(likers.values().stream().flatMap(Set::stream).distinct()).hasSize(TAPS / Traffic.LIKES_PER_READER);
+
+        play(Traffic.likes(1_000).after(Traffic.evenLikes(1_000, TAPS).skip(TAPS)));
+        assertThat(repeats).isZero();
+    }
+
+    @Test
     void laterTrafficAddsNewUsersToTheStoredPosts() {
-        play(Traffic.feedLikes(1_000, IdFormat.SHORT));
-        List<Long> counts = play(Traffic.likes(1_000)
-                .after(Traffic.feedLikes(1_000, IdFormat.SHORT).skip(TAPS)));
+        play(Traffic.feedLikes(1_000));
+        List<Long> counts =
+                play(Traffic.likes(1_000).after(Traffic.feedLikes(1_000).skip(TAPS)));
 
         assertThat(repeats).isZero();
         assertThat(counts.stream().mapToLong(Long::longValue).sum()).isEqualTo(2 * TAPS);
@@ -67,7 +80,7 @@ class TrafficTest {
         Traffic.Tap tap = new Traffic.Tap();
         for (int i = 0; i < TAPS; i++) {
             traffic.draw(tap);
-            Set<Integer> users = likers.get(IdFormat.SHORT.postId(tap.post));
+            Set<Integer> users = likers.get(ids.postId(tap.post));
             boolean changed = tap.like ? users.add(tap.user) : users.remove(tap.user);
             unlikes += tap.like ? 0 : 1;
             repeats += changed ? 0 : 1;

@@ -589,14 +589,6 @@ groups:
           summary: "{{ $labels.instance }} has a damaged store"
           description: "The node rejects writes, and keeps its files. It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."
           runbook_url: '{{ range query "likewise:runbooks" }}{{ .Labels.url }}{{ end }}/docs/operate/runbooks/disks#likewisestoredamaged'
-      - alert: LikewiseDiskReadStalled
-        expr: likewise_read_wait_oldest_seconds > 10
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.instance }} has been waiting for a disk read for {{ $value | humanizeDuration }}"
-          description: "Writes, replication and lists may hang. Counts that are in memory are still served. Move clients to another node, and check whether the disk is throttled or failing."
-          runbook_url: '{{ range query "likewise:runbooks" }}{{ .Labels.url }}{{ end }}/docs/operate/runbooks/disks#likewisediskreadstalled'
       - alert: LikewiseVerificationOverdue
         expr: |
           likewise_verification_age_seconds > 3 * (likewise_verification_interval_seconds > 0)

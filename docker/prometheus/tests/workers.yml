@@ -115,26 +115,6 @@ tests:
               runbook_url: http://localhost:8080/docs/operate/runbooks/disks#likewiseverificationoverdue
       - eval_time: 25m
         alertname: LikewiseVerificationOverdue
-  - name: likewise_read_wait_oldest_seconds rises and falls
-    interval: 1m
-    input_series:
-      - series: 'likewise_read_wait_oldest_seconds{instance="us-1"}'
-        values: '0 2 30 0'
-    alert_rule_test:
-      - eval_time: 1m
-        alertname: LikewiseDiskReadStalled
-      - eval_time: 2m
-        alertname: LikewiseDiskReadStalled
-        exp_alerts:
-          - exp_labels:
-              instance: 'us-1'
-              severity: 'critical'
-            exp_annotations:
-              summary: 'us-1 has been waiting for a disk read for 30s'
-              description: "Writes, replication and lists may hang. Counts that are in memory are still served. Move clients to another node, and check whether the disk is throttled or failing."
-              runbook_url: http://localhost:8080/docs/operate/runbooks/disks#likewisediskreadstalled
-      - eval_time: 3m
-        alertname: LikewiseDiskReadStalled
   - name: likewise_quarantined_stores rises and falls
     interval: 1m
     input_series:

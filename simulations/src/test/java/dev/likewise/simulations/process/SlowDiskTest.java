@@ -38,6 +38,7 @@ class SlowDiskTest {
     private static final int POSTS = 200_000;
     private static final int PIPELINE = 1_000;
     private static final String USER = "X-User-Id";
+    private static final String STALLED = "the disk has not responded";
 
     private final int redisPort = NodeProcess.freePort("127.0.0.1");
     private final HttpClient http =
@@ -150,14 +151,14 @@ class SlowDiskTest {
             cold.add(send("POST", "/v1/posts/" + post(i) + "/likes", USER, "user-" + i));
         }
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> health().contains("waiting for a disk read"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> health().contains(STALLED));
         assertThat(client.count(node.url(), "hot")).contains(1L);
         assertThat(threads() - threads).isBetween(64, 120);
 
         disk.delay(Duration.ZERO, Duration.ZERO);
         assertThat(cold).allMatch(response -> response.join().statusCode() / 100 == 2);
         assertThat(client.count(node.url(), post(299))).contains(2L);
-        await().until(() -> !health().contains("waiting for a disk read"));
+        await().until(() -> !health().contains(STALLED));
     }
 
     @Test
@@ -167,7 +168,25 @@ class SlowDiskTest {
             var unused = send("GET", "/v1/posts/" + post(i) + "/likers", USER, "reader");
         }
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> health().contains("waiting for a disk read"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> health().contains(STALLED));
+    }
+
+    @Test
+    void stalledSyncIsReportedAndFurtherLikesAreRejectedAtOnce() throws Exception {
+        disk.delay(Duration.ZERO, Duration.ofHours(1));
+        var waiting = send("POST", "/v1/posts/hot/likes", USER, "early");
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> health().contains(STALLED));
+        assertThat(client.ask(node.adminUrl() + "/readyz?for=writes", "").statusCode())
+                .isEqualTo(503);
+        assertThat(send("POST", "/v1/posts/hot/likes", USER, "late").join().body())
+                .contains("not-writable", STALLED);
+        assertThat(client.count(node.url(), "hot")).contains(1L);
+
+        disk.delay(Duration.ZERO, Duration.ZERO);
+        assertThat(waiting.join().statusCode()).isEqualTo(201);
+        await().until(() -> client.like(node.url(), "hot", "late"));
+        assertThat(client.count(node.url(), "hot")).contains(3L);
     }
 
     @Test

@@ -284,13 +284,6 @@ public enum Alert {
             DAMAGED,
             "The node rejects writes, and keeps its files.",
             "It rebuilds itself once it reaches an intact member. Otherwise follow the runbook."),
-    DISK_READ_STALLED(
-            CRITICAL,
-            ZERO,
-            "{} has been waiting for a disk read for {}",
-            UNKNOWN,
-            "Writes, replication and lists may hang. Counts that are in memory are still served.",
-            "Move clients to another node, and check whether the disk is throttled or failing."),
     VERIFICATION_OVERDUE(
             WARNING,
             ofMinutes(15),

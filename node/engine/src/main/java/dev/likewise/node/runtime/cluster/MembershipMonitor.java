@@ -95,7 +95,8 @@ public record MembershipMonitor(Engine engine, ActiveStore store, Replicator rep
                         node, reason, List.of(machine.likewise("wait until no peer is behind:", "cluster peers")));
             case DISK_FULL ->
                 harmless(issue(check, reason, check.diskSpaceStep())).withAdvice(resumes);
-            case STORE_FAILED -> issue(check, reason, check.diskErrorStep()).withAdvice(resumes);
+            case STORE_FAILED, DISK_STALLED ->
+                issue(check, reason, check.diskErrorStep()).withAdvice(resumes);
             case CLOCK_WRONG ->
                 harmless(issue(check, reason, check.clockStep())).withAdvice(resumes);
             case MISSED_CUTOVER ->

@@ -12,7 +12,6 @@ import dev.likewise.node.telemetry.Formats;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.MetricWriter;
 import dev.likewise.node.telemetry.Monitored;
-import dev.likewise.node.telemetry.Threshold;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.replica.Replica.StartMode;
@@ -145,16 +144,6 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
 
     @Override
     public void checkHealth(HealthCheck check) {
-        double waited =
-                check.metrics().value("likewise_read_wait_oldest_seconds").orElse(0);
-        if (waited > Threshold.READ_STALL_SECONDS.value()) {
-            check.raise(
-                    Alert.DISK_READ_STALLED,
-                    "",
-                    List.of(check.diskErrorStep()),
-                    check.node(),
-                    Formats.duration(waited));
-        }
         double required = check.metrics().value("likewise_disk_free_min_bytes").orElse(0);
         double free = check.metrics().value("likewise_disk_free_bytes").orElse(required);
         if (free < required) {
@@ -172,8 +161,6 @@ public final class ActiveStore implements EngineStore.Source, EngineListener, Mo
     public void writeMetrics(MetricWriter out) {
         out.gauge("likewise_store_damaged", "1 if a file of the store is missing or corrupt, otherwise 0.")
                 .is(damage.isDone() ? 1 : 0);
-        out.gauge("likewise_read_wait_oldest_seconds", "Age of the oldest read from the disk that has not returned.")
-                .is(MetricWriter.seconds(current.oldestRead()));
         writeDisk(out);
         try {
             writeRocksDb(out, current.load());

@@ -41,6 +41,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,7 @@ public final class Engine implements Monitored {
     private final GroupCommit groupCommit;
     private final Supervisor supervisor;
     private final Worker pauseWorker;
+    private final Worker stallWorker;
     private final Worker writerWorker;
     private final List<Writer> writers = new ArrayList<>();
 
@@ -109,6 +111,7 @@ public final class Engine implements Monitored {
 
         groupCommit = new GroupCommit(views, counters, ownedRange, lifecycle, listeners);
         pauseWorker = supervisor.worker("pauses");
+        stallWorker = supervisor.worker("stall-watch");
         Supplier<Prefetch> newPrefetch =
                 () -> new Prefetch(self, recovery.current().store(), counters);
         Writer.Context context = new Writer.Context(
@@ -171,6 +174,15 @@ public final class Engine implements Monitored {
             first.throwIfFailed();
             LockSupport.parkNanos(POLL_NANOS);
         }
+        stallWorker.repeat(StallWatch.INTERVAL, new StallWatch(this::longestDiskWait, lifecycle)::check);
+    }
+
+    private Duration longestDiskWait() {
+        return Stream.concat(
+                        Stream.of(recovery.current().store().oldestRead()),
+                        writers.stream().map(Writer::busyTime))
+                .max(Duration::compareTo)
+                .orElseThrow();
     }
 
     /** Adds a listener after {@link #start}. It is notified of later events only, after the other listeners. */
@@ -289,6 +301,7 @@ public final class Engine implements Monitored {
         lifecycle.shutDownTo(Phase.STOPPED);
         recovery.stop(STOP_TIMEOUT);
         pauseWorker.cancel();
+        stallWorker.cancel();
         writers.forEach(Writer::stop);
         if (!writerWorker.shutdownAndAwait(STOP_TIMEOUT)) {
             LOG.error("The store is left open because a thread is still blocked in it");
@@ -468,6 +481,10 @@ public final class Engine implements Monitored {
                 .is(notReady().isEmpty() ? 1 : 0);
         out.gauge("likewise_mailbox_inputs", "Writes and peer messages that are waiting for a writer thread.")
                 .is(waitingInputs());
+        out.gauge(
+                        "likewise_disk_wait_oldest_seconds",
+                        "Age of the oldest read from the disk, or step of a writer thread, that has not ended.")
+                .is(MetricWriter.seconds(longestDiskWait()));
         counters.writeMetrics(out);
         recovery.current().store().diskReads().writeMetrics(out);
         views.writeMetrics(out);

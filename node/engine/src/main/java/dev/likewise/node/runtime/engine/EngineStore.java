@@ -9,6 +9,7 @@ import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +35,9 @@ public interface EngineStore extends NodeStore {
 
     /** Returns the threads that read this store's disk concurrently. */
     DiskReads diskReads();
+
+    /** Returns for how long the oldest read on any thread has been waiting for the disk, or zero. Never blocks. */
+    Duration oldestRead();
 
     /** See {@link dev.likewise.node.api.Reads#possibleElements}. */
     default List<String> possibleElements(Subject subject, List<String> elements) {

@@ -48,6 +48,7 @@ public final class Lifecycle {
         DISK_GONE,
         DISK_FULL,
         STORE_FAILED,
+        DISK_STALLED,
         /** Also sends reads elsewhere. The node is a copy, or belongs in another cluster, so its data is outdated. */
         CONFLICT,
         CLOCK_WRONG,

@@ -18,6 +18,7 @@ import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -95,6 +96,9 @@ final class Writer implements Runnable {
     private long lastSyncNanos;
     private long upkeepDueNanos = System.nanoTime();
 
+    /** When the current cycle began, on the engine's clock; 0 while the writer sleeps. */
+    private volatile long busySinceNanos;
+
     private volatile Generation abandonedGeneration;
     private volatile boolean stopping;
     private volatile boolean closed;
@@ -163,6 +167,12 @@ final class Writer implements Runnable {
         return mailbox.deltaBytes();
     }
 
+    /** Returns how long the current cycle has taken, or zero. A cycle is short unless it waits for the disk. */
+    Duration busyTime() {
+        long since = busySinceNanos;
+        return Duration.ofNanos(since == 0 ? 0 : context.clock().nanos() - since);
+    }
+
     /** Returns whether this writer has noticed the failure of a generation, and will run no more steps in it. */
     boolean hasAbandoned(Generation generation) {
         return abandonedGeneration == generation;
@@ -200,6 +210,7 @@ final class Writer implements Runnable {
     }
 
     private void cycle() {
+        busySinceNanos = context.clock().nanos() | 1;
         Generation current = context.recovery().current();
         Now now = context.clock().now();
         long startNanos = System.nanoTime();
@@ -246,6 +257,7 @@ final class Writer implements Runnable {
             return;
         }
         sync();
+        busySinceNanos = 0;
         boolean maySleep = !stopping || (!mailbox.isEmpty() && mailbox.hasNoReadyInput());
         if (maySleep && (longWorkPause > 0 || !driver.hasBackgroundWork())) {
             long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));

@@ -339,7 +339,7 @@ public final class RocksNodeStore implements EngineStore {
         return diskReads;
     }
 
-    /** Returns for how long the oldest read on any thread has been waiting for the disk, or zero. Never blocks. */
+    @Override
     public Duration oldestRead() {
         return database.tables().oldestRead();
     }

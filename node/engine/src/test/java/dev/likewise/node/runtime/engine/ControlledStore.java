@@ -12,6 +12,7 @@ import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ final class ControlledStore implements EngineStore {
         final AtomicInteger opened = new AtomicInteger();
         final ColdPosts cold = new ColdPosts();
         final DiskReads reads = new DiskReads();
+        volatile Duration oldestRead = Duration.ZERO;
         volatile boolean writesFail;
         volatile boolean syncsFail;
         volatile boolean writesNeedReopen;
@@ -129,6 +131,11 @@ final class ControlledStore implements EngineStore {
     @Override
     public DiskReads diskReads() {
         return disk.reads;
+    }
+
+    @Override
+    public Duration oldestRead() {
+        return disk.oldestRead;
     }
 
     @Override

@@ -383,15 +383,15 @@ final class Database implements Wal, AutoCloseable {
      *
      * @param from the first key, inclusive
      * @param to the end key, exclusive
-     * @param bypassCache whether to keep the scanned blocks out of the block cache
+     * @param bypassCache see {@link Tables#cursor}
      */
     void scan(Family family, byte[] from, byte[] to, boolean bypassCache, RowVisitor visitor) {
         scan(family, new Range(from, to, false), bypassCache, withValues(visitor));
     }
 
     /** As {@link #scan}, but saves the native call that reads each value. */
-    void scanKeys(Family family, byte[] from, byte[] to, boolean bypassCache, Predicate<byte[]> visitor) {
-        scan(family, new Range(from, to, false), bypassCache, row -> visitor.test(row.key()));
+    void scanKeys(Family family, byte[] from, byte[] to, Predicate<byte[]> visitor) {
+        scan(family, new Range(from, to, false), false, row -> visitor.test(row.key()));
     }
 
     /** As {@link #scan}, from the last row before {@code to} down to {@code from}. */

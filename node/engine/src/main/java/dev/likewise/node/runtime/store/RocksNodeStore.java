@@ -409,7 +409,7 @@ public final class RocksNodeStore implements EngineStore {
 
     @Override
     public List<ElementRow> elementRows(Optional<ElementRow> after, int limit) {
-        return elementRows(new byte[0], Keys.BEYOND_ELEMENTS, after, true, limit, Keys::elementRow);
+        return elementRows(new byte[0], Keys.BEYOND_ELEMENTS, after, limit, Keys::elementRow);
     }
 
     @Override
@@ -419,22 +419,16 @@ public final class RocksNodeStore implements EngineStore {
                 list,
                 Keys.after(list),
                 after,
-                false,
                 limit,
                 key -> Keys.elementRow(element, relation, new ByteReader(key, list.length)));
     }
 
     private List<ElementRow> elementRows(
-            byte[] first,
-            byte[] end,
-            Optional<ElementRow> after,
-            boolean bypassCache,
-            int limit,
-            Function<byte[], ElementRow> decoder) {
+            byte[] first, byte[] end, Optional<ElementRow> after, int limit, Function<byte[], ElementRow> decoder) {
         byte[] from =
                 after.map(row -> Keys.next(Keys.elementRow(Keys.buffer(), row))).orElse(first);
         List<ElementRow> rows = new ArrayList<>();
-        database.scanKeys(Family.ELEMENTS, from, end, bypassCache, key -> {
+        database.scanKeys(Family.ELEMENTS, from, end, key -> {
             damage.decodeOrSkip(Family.ELEMENTS, key, () -> decoder.apply(key)).ifPresent(rows::add);
             return rows.size() < limit;
         });

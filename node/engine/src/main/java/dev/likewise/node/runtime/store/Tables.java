@@ -81,6 +81,9 @@ final class Tables implements AutoCloseable {
 
     private static final long SCAN_READAHEAD_BYTES = 256 << 10;
 
+    /** Enough for a few hundred rows, so that a page of a snapshot needs one read from each table at most. */
+    private static final long PAGE_READAHEAD_BYTES = 32 << 10;
+
     private final Path dir;
     private final Statistics statistics;
     private final NativeStack natives;
@@ -305,10 +308,15 @@ final class Tables implements AutoCloseable {
     /**
      * Opens a cursor on the current rows, without I/O. The caller must close it on the same thread.
      *
-     * @param bypassCache whether to keep the scanned blocks out of the block cache
+     * @param bypassCache for one long scan, which reads far ahead and keeps its blocks out of the block cache
      */
     Cursor cursor(Family family, RowCursor.Range range, boolean bypassCache) {
-        return new Cursor(family, range, () -> new ReadOptions().setFillCache(!bypassCache));
+        return new Cursor(
+                family,
+                range,
+                () -> new ReadOptions()
+                        .setFillCache(!bypassCache)
+                        .setReadaheadSize(bypassCache ? SCAN_READAHEAD_BYTES : 0));
     }
 
     /** An iterator of RocksDB, which stays inside the guard until it is closed. */
@@ -405,7 +413,10 @@ final class Tables implements AutoCloseable {
         });
     }
 
-    /** A snapshot of RocksDB, whose reads bypass the block cache. It must not be used after it is closed. */
+    /**
+     * A snapshot of RocksDB, which must not be used after it is closed. It is read in pages, each of which seeks in all
+     * sorted runs. Without the block cache, each page would read their indexes and current blocks from the disk again.
+     */
     final class Snapshot implements AutoCloseable {
 
         private final org.rocksdb.Snapshot snapshot;
@@ -413,7 +424,7 @@ final class Tables implements AutoCloseable {
 
         private Snapshot(org.rocksdb.Snapshot snapshot) {
             this.snapshot = snapshot;
-            this.options = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
+            this.options = new ReadOptions().setSnapshot(snapshot);
         }
 
         byte[] get(Family family, byte[] key) {
@@ -421,7 +432,7 @@ final class Tables implements AutoCloseable {
         }
 
         Cursor cursor(Family family, RowCursor.Range range) {
-            return new Cursor(family, range, () -> new ReadOptions(options));
+            return new Cursor(family, range, () -> new ReadOptions(options).setReadaheadSize(PAGE_READAHEAD_BYTES));
         }
 
         /** Has no effect if the snapshot or the tables are already closed. */

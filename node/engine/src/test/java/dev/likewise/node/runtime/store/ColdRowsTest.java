@@ -14,11 +14,13 @@ import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.CounterWrite;
 import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -74,6 +76,24 @@ class ColdRowsTest {
 
         assertThat(shard.register(LIKES.get(0))).isEqualTo(LIKE);
         assertThat(shard.registerInMemory(LIKES.get(0))).isEqualTo(LIKE);
+    }
+
+    /** Each page seeks again, which costs a read of the index and of a block in each table unless they are cached. */
+    @Test
+    void pagesOfAScanDoNotReadTheSameBlocksAgain() {
+        int pages = 0;
+        long readsBefore = store.load().fileReads();
+        try (ShardReadSnapshot snapshot = shard.readSnapshot()) {
+            for (var page = snapshot.registers(Optional.empty(), 10); !page.isEmpty(); pages++) {
+                page = snapshot.registers(Optional.of(page.get(page.size() - 1).key()), 10);
+            }
+        }
+        for (var page = store.elementRows(Optional.empty(), 10); !page.isEmpty(); pages++) {
+            page = store.elementRows(Optional.of(page.get(page.size() - 1)), 10);
+        }
+
+        assertThat(pages).isEqualTo(2 * LIKES.size() / 10);
+        assertThat(store.load().fileReads() - readsBefore).isBetween(1L, pages / 4L);
     }
 
     @Test

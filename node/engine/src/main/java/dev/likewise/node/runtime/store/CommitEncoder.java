@@ -40,9 +40,11 @@ final class CommitEncoder {
         commit.elementRows().forEach(write -> addRow(write.row(), write.present()));
         commit.counters().forEach((subject, write) -> addCounter(shard, subject, write.after()));
         commit.deltas().forEach(delta -> addDelta(shard, delta));
-        commit.trims()
-                .forEach((origin, last) ->
-                        trim(shard, origin, stored.logExtent(origin).firstSeq(), last));
+        commit.trims().forEach((origin, last) -> {
+            trim(shard, origin, stored.logExtent(origin).firstSeq(), last);
+            // After a fork, the log can continue below the trimmed position.
+            markTrimmed(shard, origin, Math.min(last, commit.state().applied().seq(origin)));
+        });
         commit.stage().forEach(write -> addStage(shard, write));
         Keys.shardState(batch.key(), shard);
         Values.writeShardState(batch.value(), commit.state(), numbers);
@@ -149,6 +151,12 @@ final class CommitEncoder {
             Keys.log(batch.value(), shard, number, last + 1);
             batch.deleteRange(Family.LOG);
         }
+    }
+
+    private void markTrimmed(int shard, ReplicaId origin, long last) {
+        Keys.trimmed(batch.key(), shard, numbers.applyAsInt(origin));
+        batch.value().u64(last);
+        batch.put(Family.META);
     }
 
     private void addStage(int shard, StageWrite write) {

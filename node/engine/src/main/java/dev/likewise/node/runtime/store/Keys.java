@@ -46,6 +46,7 @@ final class Keys {
     static final byte[] BEYOND_ELEMENTS = {-1};
 
     private static final byte[] SHARDS = meta("shard/");
+    private static final byte[] TRIMMED = meta("trimmed/");
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     /** Random, so that clients cannot choose IDs that collide. */
@@ -199,6 +200,11 @@ final class Keys {
     /** {@code meta}: a shard's state. */
     static ByteWriter shardState(ByteWriter out, int shard) {
         return shard(out.raw(SHARDS), shard);
+    }
+
+    /** {@code meta}: a sequence number, in eight bytes, up to which an origin's log has no deltas. */
+    static ByteWriter trimmed(ByteWriter out, int shard, int replica) {
+        return origin(out.raw(TRIMMED), shard, replica);
     }
 
     /** Decodes a key of {@code registers}. */

@@ -246,7 +246,7 @@ final class RocksShardReader implements ShardReader {
     public List<StoredDelta> deltas(ReplicaId origin, long afterSeq, int maxBytes) {
         database.requireOpen();
         int number = replicas.find(origin);
-        if (number == 0 || afterSeq == Long.MAX_VALUE) {
+        if (number == 0 || afterSeq == Long.MAX_VALUE || afterSeq < trimmed(number)) {
             return List.of();
         }
         byte[] from = Keys.log(Keys.buffer(), shard, number, afterSeq + 1).toBytes();
@@ -335,8 +335,9 @@ final class RocksShardReader implements ShardReader {
         if (number == 0) {
             return LogExtent.NONE;
         }
-        byte[] from = Keys.origin(Keys.buffer(), shard, number).toBytes();
-        byte[] to = Keys.after(from);
+        byte[] from =
+                Keys.log(Keys.buffer(), shard, number, trimmed(number) + 1).toBytes();
+        byte[] to = Keys.after(Keys.origin(Keys.buffer(), shard, number).toBytes());
         long[] first = new long[1];
         database.scan(Family.LOG, from, to, false, (key, value) -> {
             first[0] = Keys.lastLong(key);
@@ -348,6 +349,15 @@ final class RocksShardReader implements ShardReader {
         // Trimmed deltas remain in the files until a compaction, and must not count.
         byte[] retained = Keys.log(Keys.buffer(), shard, number, first[0]).toBytes();
         return new LogExtent(first[0], database.approximateBytes(Family.LOG, retained, to));
+    }
+
+    /**
+     * Returns the position after which a scan of an origin's log must begin. Trimmed deltas stay in the files until a
+     * compaction, and a seek into them would read them all, which can be a gigabyte.
+     */
+    private long trimmed(int replica) {
+        byte[] key = Keys.trimmed(Keys.buffer(), shard, replica).toBytes();
+        return Values.number(database.get(Family.META, key));
     }
 
     @Override

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.crdt.CounterEntry;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.CounterWrite;
@@ -17,10 +19,14 @@ import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredDelta;
 import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -94,6 +100,31 @@ class ColdRowsTest {
 
         assertThat(pages).isEqualTo(2 * LIKES.size() / 10);
         assertThat(store.load().fileReads() - readsBefore).isBetween(1L, pages / 4L);
+    }
+
+    /** While a snapshot is open, a flush keeps the trimmed deltas in the same file as their deletion. */
+    @Test
+    void trimmedDeltasAreNotReadAgain() throws Exception {
+        Random random = new Random(1);
+        List<StoredDelta> deltas = new ArrayList<>();
+        for (int seq = 1; seq <= 100; seq++) {
+            byte[] bytes = new byte[4 << 10];
+            random.nextBytes(bytes);
+            deltas.add(new StoredDelta(StoreFiles.A, seq, bytes));
+        }
+        ShardState state = ShardState.EMPTY.with(
+                VersionVector.of(Map.of(StoreFiles.A, new LogPosition(100, 0))), HybridTimestamp.ZERO);
+        store.commit(List.of(new Commit(0, List.of(), Map.of(), deltas, state)));
+        ShardReadSnapshot snapshot = shard.readSnapshot();
+        store.commit(
+                List.of(new Commit(0, List.of(), Map.of(), List.of(), Map.of(StoreFiles.A, 99L), List.of(), state)));
+        store.flush();
+        snapshot.close();
+        long readsBefore = store.load().fileReads();
+
+        assertThat(shard.logExtent(StoreFiles.A).firstSeq()).isEqualTo(100);
+        assertThat(shard.deltas(StoreFiles.A, 0, 1)).isEmpty();
+        assertThat(store.load().fileReads() - readsBefore).isLessThan(20);
     }
 
     @Test

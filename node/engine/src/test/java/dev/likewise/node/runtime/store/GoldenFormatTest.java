@@ -154,6 +154,7 @@ class GoldenFormatTest {
         forms.put("key meta salt", out().raw(Keys.SALT));
         forms.put("key meta replica", Keys.replica(out(), 258));
         forms.put("key meta shard", Keys.shardState(out(), 258));
+        forms.put("key meta trimmed", Keys.trimmed(out(), 258, 259));
         REGISTERS.keySet().stream()
                 .sorted()
                 .forEach(name -> forms.put(

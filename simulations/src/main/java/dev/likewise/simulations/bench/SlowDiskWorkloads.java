@@ -210,7 +210,7 @@ final class SlowDiskWorkloads {
             double seconds = Math.max(options.turnSeconds(), options.warmUpSeconds());
             double steady = turn(nodes, List.of(load), SlowDisk.READ, seconds).get(Result.RATE);
             for (int round = 0; round < options.rounds; round++) {
-                Map<String, Double> restart = restart(nodes, load, steady);
+                Map<String, Double> restart = restart(nodes, load, steady, 0);
                 restart.putAll(turn(nodes, List.of(load), SlowDisk.READ, seconds));
                 restart.put("of_steady_rate", restart.get(Result.RATE) / steady);
                 result.add(nodes.name(), restart);
@@ -219,8 +219,12 @@ final class SlowDiskWorkloads {
         comparison.run();
     }
 
-    /** Restarts the measured region, and runs a load for {@code --warm-up}. The times count from the new start. */
-    private Map<String, Double> restart(Nodes nodes, Load load, double steady) throws IOException {
+    /**
+     * Restarts the measured region, and runs a load for {@code --warm-up}. The times count from the new start.
+     *
+     * @param secondsMax how long the load may continue if the region has not reached full speed by then
+     */
+    private Map<String, Double> restart(Nodes nodes, Load load, double steady, double secondsMax) throws IOException {
         Map<String, Double> metrics = new LinkedHashMap<>();
         nodes.stopMeasured();
         long reads = disk.reads();
@@ -229,7 +233,9 @@ final class SlowDiskWorkloads {
         metrics.put("ready_seconds", secondsSince(started));
         metrics.put("disk_reads_until_ready", (double) (disk.reads() - reads));
         double fullSpeed = Double.NaN;
-        for (double loaded = 0; loaded < options.warmUpSeconds(); loaded += options.turnSeconds()) {
+        for (double loaded = 0;
+                loaded < options.warmUpSeconds() || (Double.isNaN(fullSpeed) && loaded < secondsMax);
+                loaded += options.turnSeconds()) {
             double rate = testbed.generator().run(load, options.turnSeconds()).perSecond();
             if (Double.isNaN(fullSpeed) && rate >= FULL_SPEED * steady) {
                 fullSpeed = secondsSince(started);
@@ -252,7 +258,7 @@ final class SlowDiskWorkloads {
             Load load = nodes.load(LIKES, Traffic.mixed(options.posts()).after(store.contents()), options.connections);
             double ceiling = comparison.ceiling(nodes, load);
             Map<String, Double> metrics = soak(nodes, load.withRate(ceiling / 2));
-            metrics.putAll(restart(nodes, load, ceiling));
+            metrics.putAll(restart(nodes, load, ceiling, options.soakSeconds()));
             result.add(nodes.name(), metrics);
         }
         comparison.run();

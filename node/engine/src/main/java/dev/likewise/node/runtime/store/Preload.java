@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The scan that fills the cache of counters after a start, if they may all fit. Reads are slower until it ends, but
- * never depend on it. Used by one thread at a time.
+ * The scan that fills the cache of counters after a start, and ends when that is full. Reads are slower until
+ * then, but never depend on it. Used by one thread at a time.
  */
 final class Preload {
 
@@ -29,8 +29,6 @@ final class Preload {
     Preload(Database database, RowCache cache) {
         this.database = database;
         this.cache = cache;
-        // The first rows of a larger store are no more likely to be needed than any others.
-        this.ended = database.tables().property(Family.COUNTERS, "rocksdb.live-sst-files-size") > cache.bytesMax();
     }
 
     /** Scans the remaining pages. Blocks until the scan ends or the database is closed. */

@@ -63,10 +63,6 @@ final class RowCache {
         writes = new int[buckets.length];
     }
 
-    long bytesMax() {
-        return (long) buckets.length * (BUCKET_BYTES + BUCKET_OVERHEAD_BYTES);
-    }
-
     private int indexOf(byte[] key, int from, int to) {
         return (int) ((Integer.toUnsignedLong(Keys.hash(key, from, to)) * buckets.length) >>> Integer.SIZE);
     }

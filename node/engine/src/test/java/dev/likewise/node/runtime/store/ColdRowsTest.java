@@ -120,11 +120,11 @@ class ColdRowsTest {
                 List.of(new Commit(0, List.of(), Map.of(), List.of(), Map.of(StoreFiles.A, 99L), List.of(), state)));
         store.flush();
         snapshot.close();
-        long readsBefore = store.load().fileReads();
+        long missesBefore = store.load().blockMisses();
 
         assertThat(shard.logExtent(StoreFiles.A).firstSeq()).isEqualTo(100);
         assertThat(shard.deltas(StoreFiles.A, 0, 1)).isEmpty();
-        assertThat(store.load().fileReads() - readsBefore).isLessThan(20);
+        assertThat(store.load().blockMisses() - missesBefore).isLessThan(20);
     }
 
     @Test

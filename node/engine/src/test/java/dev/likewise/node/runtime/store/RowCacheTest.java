@@ -205,13 +205,13 @@ class RowCacheTest {
     }
 
     @Test
-    void countersThatCannotFitAreNotPreloaded(@TempDir Path dir) throws IOException {
+    void cacheIsFilledAlthoughTheStoredCountersCannotAllFit(@TempDir Path dir) throws IOException {
         preloadFromDatabase(dir, 5_000);
         cache = new RowCache(10_000);
 
         preloadFromDatabase(dir, 0);
 
-        assertThat(IntStream.range(0, 5_000).filter(this::isKnown)).isEmpty();
+        assertThat(IntStream.range(0, 5_000).filter(this::isKnown)).hasSizeGreaterThan(100);
     }
 
     private void preloadFromDatabase(Path dir, int rows) throws IOException {

@@ -177,7 +177,7 @@ class SlowDiskTest {
         var waiting = send("POST", "/v1/posts/hot/likes", USER, "early");
 
         await().atMost(Duration.ofMinutes(1)).until(() -> health().contains(STALLED));
-        assertThat(client.ask(node.adminUrl() + "/readyz?for=writes", "").statusCode())
+        assertThat(client.ask(node.adminUrl() + "/readyz?for=writes", "").status())
                 .isEqualTo(503);
         assertThat(send("POST", "/v1/posts/hot/likes", USER, "late").join().body())
                 .contains("not-writable", STALLED);

@@ -98,8 +98,9 @@ final class MemoryReader implements ShardReader {
     }
 
     @Override
-    public List<Tombstone> tombstones(ReplicaId origin, Optional<Tombstone> after, long lastSeq, int limit) {
-        return read(image -> image.derived.tombstonesOf(origin, after, lastSeq).stream()
+    public List<Tombstone> tombstones(
+            ReplicaId origin, Optional<Tombstone> after, long firstSeq, long lastSeq, int limit) {
+        return read(image -> image.derived.tombstonesOf(origin, after, firstSeq, lastSeq).stream()
                 .limit(limit)
                 .map(row -> new Tombstone(row.seq(), row.key()))
                 .toList());

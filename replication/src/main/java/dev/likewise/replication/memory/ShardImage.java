@@ -343,9 +343,9 @@ final class ShardImage {
         }
 
         /** A view of the tombstones from one origin's log, up to a sequence number. */
-        SortedSet<TombstoneRow> tombstonesOf(ReplicaId origin, Optional<Tombstone> after, long lastSeq) {
+        SortedSet<TombstoneRow> tombstonesOf(ReplicaId origin, Optional<Tombstone> after, long firstSeq, long lastSeq) {
             TombstoneRow from = after.map(row -> new TombstoneRow(origin, row.seq(), row.key()))
-                    .orElse(new TombstoneRow(origin, 0, FIRST_KEY));
+                    .orElse(new TombstoneRow(origin, firstSeq, FIRST_KEY));
             TombstoneRow to = new TombstoneRow(origin, lastSeq + 1, FIRST_KEY);
             return from.compareTo(to) < 0 ? tombstones.subSet(from, after.isEmpty(), to, false) : new TreeSet<>();
         }

@@ -16,7 +16,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -49,6 +51,12 @@ final class Purging {
 
     /** The origins that this sweep has not finished. */
     private final Deque<ReplicaId> origins = new ArrayDeque<>();
+
+    /**
+     * For each origin, a sequence number below which its queue is empty. A store keeps deleted rows until a compaction,
+     * so a sweep from the beginning would read everything that was purged since then.
+     */
+    private final Map<ReplicaId, Long> heads = new HashMap<>();
 
     /** The last row of the queue that was examined. */
     private Optional<Tombstone> at = Optional.empty();
@@ -124,11 +132,17 @@ final class Purging {
         }
     }
 
-    /** Keeps the number of tombstones up to date, so that no later sweep has to count them. */
+    /** Keeps the number of tombstones and the heads of the queues up to date, so that no sweep has to find them. */
     void committed(List<Commit.RegisterWrite> writes) {
         for (Commit.RegisterWrite write : writes) {
             queued +=
                     (isCounted(write.key(), write.after()) ? 1 : 0) - (isCounted(write.key(), write.before()) ? 1 : 0);
+            StoredRegister after = write.after();
+            if (after.register().isTombstone()) {
+                // A repair or a snapshot can bring a tombstone of an old delta.
+                heads.computeIfPresent(
+                        after.register().stamp().replica(), (origin, head) -> Math.min(head, after.tombstoneSeq()));
+            }
         }
     }
 
@@ -181,7 +195,7 @@ final class Purging {
             ReplicaId origin = origins.peekFirst();
             long cutSeq =
                     cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
-            List<Tombstone> found = store.tombstones(origin, at, step.applied.seq(origin), rows);
+            List<Tombstone> found = read(origin, step.applied.seq(origin), rows);
             examine(step, origin, found, Math.min(cutSeq, antiEntropy.pass().comparedSeq(step, origin)));
             queued += firstSweep ? found.size() : 0;
             if (found.size() < rows || (waiting && !firstSweep)) {
@@ -193,6 +207,15 @@ final class Purging {
             }
             rows -= found.size();
         }
+    }
+
+    private List<Tombstone> read(ReplicaId origin, long lastSeq, int rows) {
+        long head = Math.min(heads.getOrDefault(origin, 0L), lastSeq);
+        List<Tombstone> found = store.tombstones(origin, at, head, lastSeq, rows);
+        if (at.isEmpty()) {
+            heads.put(origin, found.isEmpty() ? lastSeq : found.get(0).seq());
+        }
+        return found;
     }
 
     private void examine(StepState step, ReplicaId origin, List<Tombstone> found, long cutSeq) {

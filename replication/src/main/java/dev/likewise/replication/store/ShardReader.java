@@ -141,10 +141,11 @@ public interface ShardReader {
      *
      * @param origin the writer of the tombstones
      * @param after the last row of the previous call; empty to begin
+     * @param firstSeq the sequence number at which to begin if {@code after} is empty; at most {@code lastSeq}
      * @param lastSeq the last sequence number to include
      * @param limit the maximum number of rows, at least 1
      */
-    List<Tombstone> tombstones(ReplicaId origin, Optional<Tombstone> after, long lastSeq, int limit);
+    List<Tombstone> tombstones(ReplicaId origin, Optional<Tombstone> after, long firstSeq, long lastSeq, int limit);
 
     /** The staged snapshot. A shard has at most one. */
     Optional<StagedSnapshot> staged();

@@ -603,6 +603,27 @@ class AntiEntropyTest implements TestCluster.Listener {
         assertThat(cluster.get(A).register(gone).isNever()).isTrue();
     }
 
+    /** It enters the purge queue at the session's cut, which a sweep may have passed in the meantime. */
+    @Test
+    void restoredTombstoneIsPurged() {
+        start(new PurgeSettings(4_000 * DIGEST_MILLIS, 1, 100), new Rules(), A, B);
+        RegisterKey gone = RegisterKey.like("p1", "nobody");
+        cluster.step(A, Steps.like("p1", "nobody"));
+        StoredRegister like = cluster.get(A).reader().register(gone);
+        cluster.step(A, Steps.unlike("p1", "nobody"));
+        cluster.deliverAll();
+        plant(B, gone, like);
+        cluster.deliver(asked());
+        cluster.step(A, Steps.like("p1", "u1"));
+        cluster.step(B, Steps.deltas(A, Steps.log(cluster.get(A), A)));
+        cluster.pass(2_000);
+        digest();
+        assertThat(cluster.get(B).register(gone).isTombstone()).isTrue();
+        passAndDeliver(8 * DIGEST_MILLIS);
+
+        assertThat(cluster.get(B).register(gone).isNever()).isTrue();
+    }
+
     /** Advances time until a sends b a digest request, and intercepts the request. */
     private TestCluster.Message asked() {
         for (int i = 0; i < 5; i++) {

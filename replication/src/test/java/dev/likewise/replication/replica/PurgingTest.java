@@ -91,6 +91,23 @@ class PurgingTest {
         assertThat(alone.view().tombstones().purged()).isEqualTo(unlikes);
     }
 
+    /** The store would have to skip the deleted rows one by one, on the thread that accepts writes. */
+    @Test
+    void sweepBeginsAfterThePurgedTombstones() {
+        TestReplica alone = new TestReplica(A, sweepingOften(), new Rules());
+        alone.step(Steps.at(0), new Input.AllPeersContacted());
+        for (int i = 0; i < 10; i++) {
+            alone.step(Steps.at(i), Steps.unlike("p", "old" + i));
+        }
+        alone.step(Steps.at(2 * AGE_MILLIS), Steps.unlike("p", "recent"));
+        for (int i = 1; i <= 3; i++) {
+            alone.step(Steps.at(2 * AGE_MILLIS + i), new Input.Tick(), new Input.Proceed());
+        }
+
+        assertThat(alone.view().tombstones()).isEqualTo(new TombstoneGauges(1, 0, 10));
+        assertThat(alone.queueStart).isEqualTo(11);
+    }
+
     /** All shards tick in one step, but they take turns to proceed. */
     @Test
     void tickOnlySchedulesTheSweep() {

@@ -39,6 +39,9 @@ final class TestReplica {
     /** How often it has read the purge queue. */
     long queueReads;
 
+    /** The sequence number at which it last began to read the purge queue. */
+    long queueStart;
+
     /** Alters each delta that it reads from its log, as a damaged disk does. */
     UnaryOperator<StoredDelta> logDamage = UnaryOperator.identity();
 
@@ -89,7 +92,10 @@ final class TestReplica {
                     if (method.getName().equals("registers")) {
                         registersRead += ((List<?>) arguments[0]).size();
                     }
-                    queueReads += method.getName().equals("tombstones") ? 1 : 0;
+                    if (method.getName().equals("tombstones")) {
+                        queueReads++;
+                        queueStart = (long) arguments[2];
+                    }
                     if (method.getName().equals("deltas")) {
                         return reader.deltas((ReplicaId) arguments[0], (long) arguments[1], (int) arguments[2]).stream()
                                 .map(logDamage)

@@ -137,9 +137,9 @@ final class ModelShard {
 
     private static List<Tombstone> tombstones(ShardReader shard, ReplicaId origin, int piece) {
         List<Tombstone> seen = new ArrayList<>();
-        for (List<Tombstone> next = shard.tombstones(origin, Optional.empty(), LAST_SEQ, piece); !next.isEmpty(); ) {
+        for (List<Tombstone> next = shard.tombstones(origin, Optional.empty(), 0, LAST_SEQ, piece); !next.isEmpty(); ) {
             seen.addAll(next);
-            next = shard.tombstones(origin, Optional.of(seen.get(seen.size() - 1)), LAST_SEQ, piece);
+            next = shard.tombstones(origin, Optional.of(seen.get(seen.size() - 1)), 0, LAST_SEQ, piece);
         }
         return seen;
     }

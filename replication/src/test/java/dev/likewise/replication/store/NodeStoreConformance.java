@@ -154,7 +154,7 @@ public abstract class NodeStoreConformance extends DurabilityConformance {
                 () -> shard.counterEntries(POST),
                 () -> shard.deltas(A, 0, 1000),
                 () -> shard.logExtent(A),
-                () -> shard.tombstones(A, Optional.empty(), 9, 9),
+                () -> shard.tombstones(A, Optional.empty(), 0, 9, 9),
                 shard::staged,
                 () -> shard.stagedChunk(1, 1),
                 shard::readSnapshot,

@@ -72,13 +72,15 @@ abstract class RetentionAndSnapshotConformance extends CounterEntryAndLogConform
                 .commit();
         ShardReader shard = store.shard(0);
         List<Tombstone> all = List.of(new Tombstone(7, early), new Tombstone(7, earlyToo), new Tombstone(300, late));
-        assertThat(shard.tombstones(A, Optional.empty(), 300, 10)).isEqualTo(all);
-        assertThat(shard.tombstones(A, Optional.empty(), 299, 10)).isEqualTo(all.subList(0, 2));
-        assertThat(shard.tombstones(A, Optional.empty(), 300, 1)).isEqualTo(all.subList(0, 1));
-        assertThat(shard.tombstones(A, Optional.of(all.get(0)), 300, 10)).isEqualTo(all.subList(1, 3));
-        assertThat(shard.tombstones(C, Optional.empty(), 300, 10)).isEmpty();
+        assertThat(shard.tombstones(A, Optional.empty(), 0, 300, 10)).isEqualTo(all);
+        assertThat(shard.tombstones(A, Optional.empty(), 0, 299, 10)).isEqualTo(all.subList(0, 2));
+        assertThat(shard.tombstones(A, Optional.empty(), 0, 300, 1)).isEqualTo(all.subList(0, 1));
+        assertThat(shard.tombstones(A, Optional.of(all.get(0)), 0, 300, 10)).isEqualTo(all.subList(1, 3));
+        assertThat(shard.tombstones(A, Optional.empty(), 7, 300, 10)).isEqualTo(all);
+        assertThat(shard.tombstones(A, Optional.empty(), 8, 300, 10)).isEqualTo(all.subList(2, 3));
+        assertThat(shard.tombstones(C, Optional.empty(), 0, 300, 10)).isEmpty();
         draft(0).erase(early).commit();
-        assertThat(shard.tombstones(A, Optional.empty(), 300, 10)).isEqualTo(all.subList(1, 3));
+        assertThat(shard.tombstones(A, Optional.empty(), 0, 300, 10)).isEqualTo(all.subList(1, 3));
     }
 
     @Test

@@ -361,14 +361,16 @@ final class RocksShardReader implements ShardReader {
     }
 
     @Override
-    public List<Tombstone> tombstones(ReplicaId origin, Optional<Tombstone> after, long lastSeq, int limit) {
+    public List<Tombstone> tombstones(
+            ReplicaId origin, Optional<Tombstone> after, long firstSeq, long lastSeq, int limit) {
         database.requireOpen();
         int number = replicas.find(origin);
         List<Tombstone> found = new ArrayList<>();
         if (number != 0) {
             byte[] from = after.map(
                             row -> Keys.next(Keys.tombstone(Keys.buffer(), shard, number, row.seq(), row.key())))
-                    .orElseGet(() -> Keys.origin(Keys.buffer(), shard, number).toBytes());
+                    .orElseGet(() ->
+                            Keys.log(Keys.buffer(), shard, number, firstSeq).toBytes());
             byte[] to = Keys.log(Keys.buffer(), shard, number, lastSeq + 1).toBytes();
             database.scan(Family.TOMBSTONES, from, to, false, (key, value) -> {
                 found.add(Family.TOMBSTONES.decode(key, () -> Keys.tombstone(key)));

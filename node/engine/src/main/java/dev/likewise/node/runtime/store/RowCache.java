@@ -179,7 +179,10 @@ final class RowCache {
         store(index, row, 0, key.length, value == null ? -1 : value.length);
     }
 
-    /** Replaces the entry of the key in {@code row[from, to)}. It keeps its place. The value follows the key; its length is -1 if absent. */
+    /**
+     * Replaces the entry of the key in {@code row[from, to)}, which keeps its place. The value follows the key; its
+     * length is -1 if absent.
+     */
     private void store(int index, byte[] row, int from, int to, int valueLength) {
         byte[] bucket = buckets[index];
         if (bucket == null) {

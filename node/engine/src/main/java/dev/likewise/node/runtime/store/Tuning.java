@@ -25,7 +25,12 @@ import org.rocksdb.util.StdErrLogger;
 
 /** RocksDB options. */
 final class Tuning {
-    private static final int BACKGROUND_JOBS = 4;
+    /**
+     * Three quarters of these are compactions. Each tiered family can be in a long compaction, and then needs further
+     * threads for its new runs, or writes stop until that compaction ends. RocksDB runs only one compaction at a time
+     * until runs pile up, so the other threads are usually idle.
+     */
+    private static final int BACKGROUND_JOBS = 12;
 
     private static final double FILTER_BITS_PER_KEY = 10;
     /** The filter's share of a memtable. Measured: reading a missing key takes 1 µs instead of 4 µs. */

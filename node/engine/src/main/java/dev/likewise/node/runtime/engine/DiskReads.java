@@ -241,9 +241,10 @@ public final class DiskReads implements Monitored {
     @Override
     public synchronized void writeMetrics(MetricWriter out) {
         MetricWriter.Metric waits = out.counter(
-                "likewise_read_waits_total", "Requests, peer messages and steps that needed rows from the disk.");
+                "likewise_read_waits_total",
+                "Times that a read, a write, a peer message or a step waited for the disk.");
         MetricWriter.Metric seconds =
-                out.counter("likewise_read_wait_seconds_total", "Time for which they waited for those rows.");
+                out.counter("likewise_read_wait_seconds_total", "Time spent waiting for rows from the disk.");
         for (Waiter waiter : WAITERS) {
             Lane lane = lanes.get(waiter);
             waits.is(lane.batches, "waiter", MetricWriter.label(waiter));

@@ -24,6 +24,9 @@ public final class S3Server implements AutoCloseable {
     public static final Map<String, String> CREDENTIALS =
             Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
 
+    /** MinIO refuses to listen on the default port of its console, even though that is disabled. */
+    private static final int CONSOLE_PORT = 13_333;
+
     private final Process process;
     private final URI endpoint;
 
@@ -35,7 +38,8 @@ public final class S3Server implements AutoCloseable {
     /** @param settings further environment variables */
     public S3Server(Path dir, Map<String, String> settings) throws IOException {
         Path minio = Prerequisites.program("minio", "minio-server from conda-forge");
-        endpoint = URI.create("http://127.0.0.1:" + FreePorts.next());
+        int port = FreePorts.next();
+        endpoint = URI.create("http://127.0.0.1:" + (port == CONSOLE_PORT ? FreePorts.next() : port));
         Files.createDirectories(dir);
         ProcessBuilder builder = new ProcessBuilder(
                         minio.toString(), "server", "--quiet", "--address", endpoint.getAuthority(), dir + "/data")

@@ -21,21 +21,21 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that every dashboard query is valid PromQL and uses only metrics that a node exports. */
+/** Checks the dashboard's layout, and that every query is valid PromQL and uses only metrics that a node exports. */
 @Slow
 class DashboardTest {
     private static final Path DASHBOARD = Repository.ROOT.resolve("docker/grafana/dashboards/likewise.json");
+    private static final int GRID_COLUMNS = 24;
 
     @TempDir
     Path dir;
 
+    private static JsonNode rowsAndPanels() throws IOException {
+        return new ObjectMapper().readTree(DASHBOARD.toFile()).path("panels");
+    }
+
     private static List<JsonNode> panels() throws IOException {
-        return StreamSupport.stream(
-                        new ObjectMapper()
-                                .readTree(DASHBOARD.toFile())
-                                .path("panels")
-                                .spliterator(),
-                        false)
+        return StreamSupport.stream(rowsAndPanels().spliterator(), false)
                 .filter(panel -> !panel.path("type").asText().equals("row"))
                 .toList();
     }
@@ -46,6 +46,28 @@ class DashboardTest {
                 .flatMap(panel -> panel.path("targets").findValuesAsText("expr").stream())
                 .map(expr -> expr.replace("$__rate_interval", "5m").replace("$instance", ".*"))
                 .toList();
+    }
+
+    /** Grafana moves overlapping panels without a warning, possibly into another row. */
+    @Test
+    void panelsFillTheGridInOrderWithoutOverlapping() throws Exception {
+        int x = 0;
+        int y = 0;
+        for (JsonNode panel : rowsAndPanels()) {
+            JsonNode position = panel.path("gridPos");
+            assertThat(List.of(position.path("x").asInt(), position.path("y").asInt()))
+                    .as("x and y of %s", panel.path("title"))
+                    .containsExactly(x, y);
+            x += position.path("w").asInt();
+            if (x == GRID_COLUMNS) {
+                x = 0;
+                y += position.path("h").asInt();
+            }
+        }
+        assertThat(x).as("columns in an incomplete last line").isZero();
+        assertThat(rowsAndPanels())
+                .extracting(panel -> panel.path("id").asInt())
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -105,6 +105,13 @@ public class ByteWriter {
         return this;
     }
 
+    /** Writes the id of a subject, and throws, as {@link #id} does. */
+    public ByteWriter subjectId(Subject subject) {
+        return subject.isOfComment()
+                ? id(subject.ownerId()).u8(Subject.SEPARATOR).id(subject.localId())
+                : id(subject.id());
+    }
+
     public int size() {
         return size;
     }

@@ -43,7 +43,7 @@ public record DerivedEntry(RegisterKey pair, HybridTimestamp time) {
     public static String commentOf(RegisterKey key) {
         return key.subject().relation().holdsComments()
                 ? key.element()
-                : key.subject().id();
+                : key.subject().localId();
     }
 
     /** Returns the author of the comment or reported text in a register, or empty if it holds no such text. */

@@ -24,6 +24,9 @@ public final class Ids {
      */
     public static final Comparator<String> UTF8_ORDER = Ids::compareUtf8;
 
+    /** The smallest id in {@link #UTF8_ORDER}. */
+    public static final String FIRST = " ";
+
     /** The greatest id in {@link #UTF8_ORDER}. */
     public static final String LAST =
             Character.toString(Character.MAX_CODE_POINT).repeat(MAX_BYTES / 4);

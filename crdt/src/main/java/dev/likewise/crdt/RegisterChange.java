@@ -44,28 +44,22 @@ public record RegisterChange(
     }
 
     /**
-     * What a like or a comment refers to. These ids are not part of the register: the node looks them up when the line is
+     * The users whom a like or a comment concerns. These ids are not part of the register: the node looks them up when the line is
      * read. Each is empty if it does not apply, if the node does not know it, or if that comment is deleted.
      *
-     * @param post the post of a comment, a reply or a like of either
-     * @param postAuthor also for a like of a post
+     * @param postAuthor for a comment, a reply, or a like of either or of a post
      * @param parentAuthor for a reply, the author of its top-level comment
      * @param replyToAuthor for a reply to a reply, the author of that reply
      * @param commentAuthor for a like of a comment or reply, its author
      * @param parentStatus for a reply, the status of its top-level comment, which hides the reply if it is hidden itself
      */
     public record Context(
-            String post,
-            String postAuthor,
-            String parentAuthor,
-            String replyToAuthor,
-            String commentAuthor,
-            String parentStatus) {
-        public static final Context NONE = ofLike("");
+            String postAuthor, String parentAuthor, String replyToAuthor, String commentAuthor, String parentStatus) {
+        public static final Context NONE = ofPost("");
 
         /** Replaces {@code null} with the empty string. */
         public Context {
-            post = Objects.requireNonNullElse(post, "");
+
             postAuthor = Objects.requireNonNullElse(postAuthor, "");
             parentAuthor = Objects.requireNonNullElse(parentAuthor, "");
             replyToAuthor = Objects.requireNonNullElse(replyToAuthor, "");
@@ -73,13 +67,9 @@ public record RegisterChange(
             parentStatus = Objects.requireNonNullElse(parentStatus, "");
         }
 
-        /** Returns the context of a like of a post. */
-        public static Context ofLike(String postAuthor) {
-            return new Context("", postAuthor, "", "", "", "");
-        }
-
-        public Context withoutAuthors() {
-            return new Context(post, "", "", "", "", "");
+        /** Returns the context of a like of a post, or of a top-level comment. */
+        public static Context ofPost(String postAuthor) {
+            return new Context(postAuthor, "", "", "", "");
         }
     }
 

@@ -79,8 +79,8 @@ public record RegisterKey(Subject subject, String element) implements Comparable
     /** Returns the comment or reply that this key names. For a reply, that is the parent. */
     public Optional<String> comment() {
         Relation relation = subject.relation();
-        if (relation.subject() == Relation.IdType.COMMENT_ID) {
-            return Optional.of(subject.id());
+        if (relation.subject() == Relation.IdType.POST_AND_COMMENT) {
+            return Optional.of(subject.localId());
         }
         return relation.element() == Relation.IdType.COMMENT_ID ? Optional.of(element) : Optional.empty();
     }

@@ -4,13 +4,13 @@ import static dev.likewise.crdt.Relation.Access.AUTHORIZED;
 import static dev.likewise.crdt.Relation.Access.END_USER;
 import static dev.likewise.crdt.Relation.Access.INTERNAL;
 import static dev.likewise.crdt.Relation.ErasureRule.BY_KEY;
-import static dev.likewise.crdt.Relation.ErasureRule.CASCADE;
 import static dev.likewise.crdt.Relation.ErasureRule.DERIVED;
 import static dev.likewise.crdt.Relation.ErasureRule.RETAINED;
 import static dev.likewise.crdt.Relation.ErasureRule.WITH_TEXT;
 import static dev.likewise.crdt.Relation.IdType.COMMENT_ID;
 import static dev.likewise.crdt.Relation.IdType.OPAQUE;
 import static dev.likewise.crdt.Relation.IdType.POST;
+import static dev.likewise.crdt.Relation.IdType.POST_AND_COMMENT;
 import static dev.likewise.crdt.Relation.IdType.SINGLETON;
 import static dev.likewise.crdt.Relation.IdType.USER;
 import static dev.likewise.crdt.Relation.Payload.BODY;
@@ -106,11 +106,11 @@ public final class Relation implements Comparable<Relation> {
 
     /** A {@link Comment} under the post. */
     public static final Relation COMMENT =
-            row(8, POST, COMMENT_ID, BODY, FIRST_CELL, END_USER, CASCADE, "comment", "comments");
+            row(8, POST, COMMENT_ID, BODY, FIRST_CELL, END_USER, BY_KEY, "comment", "comments");
 
     /** A {@link Comment} under another comment. */
     public static final Relation REPLY =
-            row(9, COMMENT_ID, COMMENT_ID, BODY, FIRST_CELL, END_USER, CASCADE, "comment", "replies");
+            row(9, POST_AND_COMMENT, COMMENT_ID, BODY, FIRST_CELL, END_USER, BY_KEY, "comment", "replies");
 
     /** The user wrote a text that is stored for the comment: the comment itself, or a {@link ReportedText}. */
     public static final Relation WROTE =
@@ -137,7 +137,7 @@ public final class Relation implements Comparable<Relation> {
 
     /** The user has reported the comment. The body is a {@link CommentReport}. */
     public static final Relation REPORT =
-            row(16, COMMENT_ID, USER, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "report", "reports");
+            row(16, POST_AND_COMMENT, USER, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "report", "reports");
 
     /** The comment is in the moderation queue, because it awaits a verdict or has a {@link ReportedText}. */
     public static final Relation QUEUE =
@@ -154,12 +154,12 @@ public final class Relation implements Comparable<Relation> {
             row(20, POST, OPAQUE, BODY, EVERY_CELL, INTERNAL, BY_KEY, "viewers", "sketches of viewers");
 
     /** The body is a {@link ReportedText}, and the element is the version of that text. */
-    public static final Relation REPORTED_TEXT =
-            row(22, COMMENT_ID, OPAQUE, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
+    public static final Relation REPORTED_TEXT = row(
+            22, POST_AND_COMMENT, OPAQUE, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
 
     /** The user likes the comment or reply. */
     public static final Relation COMMENT_LIKE =
-            row(23, COMMENT_ID, USER, KIND, FIRST_CELL, END_USER, BY_KEY, "comment_like", "comment likes");
+            row(23, POST_AND_COMMENT, USER, KIND, FIRST_CELL, END_USER, BY_KEY, "comment_like", "comment likes");
 
     /** The user may not take part in any discussion. The body holds the end of the ban, if it has one. */
     public static final Relation BAN = row(24, USER, SINGLETON, BODY, FIRST_CELL, AUTHORIZED, BY_KEY, "ban", "bans");
@@ -187,6 +187,8 @@ public final class Relation implements Comparable<Relation> {
         USER,
         /** A comment or a reply. */
         COMMENT_ID,
+        /** Only for a subject; see {@link Subject#ofComment}. */
+        POST_AND_COMMENT,
         /** Always {@link #FLAG}. */
         SINGLETON,
         /** A hash or an internal name. */
@@ -233,12 +235,10 @@ public final class Relation implements Comparable<Relation> {
 
     /** When an erasure removes a register (ADR 0028). */
     public enum ErasureRule {
-        /** With the user or post that its key names, or with the post of the comment that its key names. */
+        /** With the user or post that its key names. A comment is also deleted with its author. */
         BY_KEY,
         /** As {@link #BY_KEY}, and also when an erasure finds a text of the comment that its key names. */
         WITH_TEXT,
-        /** After all registers that can only be found through it. The eraser handles each such relation itself. */
-        CASCADE,
         /** The relation has no registers. Each {@link DerivedEntry} disappears with the register that implies it. */
         DERIVED,
         /** Never, because it is cluster metadata. Its key must not name a user, post or comment. */
@@ -446,6 +446,11 @@ public final class Relation implements Comparable<Relation> {
     /** Whether the registers are likes, of a post or of a comment. */
     public boolean isLike() {
         return this == LIKE || this == COMMENT_LIKE;
+    }
+
+    /** Whether each key names a post and one of its comments. */
+    public boolean isAboutComments() {
+        return subject == POST_AND_COMMENT || element == COMMENT_ID;
     }
 
     /** Whether the registers are {@linkplain Comment comments}. */

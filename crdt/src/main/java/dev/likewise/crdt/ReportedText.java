@@ -21,8 +21,8 @@ public record ReportedText(String author, String text) {
     }
 
     /** Returns the key of this copy, which all reports of the same version share in every region. */
-    public RegisterKey key(String comment) {
-        return new RegisterKey(Subject.reportedTexts(comment), Comment.versionOf(text));
+    public RegisterKey key(String post, String comment) {
+        return new RegisterKey(Subject.reportedTexts(post, comment), Comment.versionOf(text));
     }
 
     /** Encodes this copy; the inverse of {@link #in}. */

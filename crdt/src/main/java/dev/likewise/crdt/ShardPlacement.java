@@ -20,15 +20,15 @@ public record ShardPlacement(int shards, int spread) {
         }
     }
 
-    /** Returns (hash(subject) + (hash(element) mod spread)) mod shards, computed unsigned and without overflow. */
+    /** Returns (hash(owner) + (hash(element) mod spread)) mod shards, computed unsigned and without overflow. */
     public int shardOf(RegisterKey key) {
         long offset = spread == 1 ? 0 : Long.remainderUnsigned(SubjectHash.of(key.element()), spread);
-        return shard(SubjectHash.of(key.subject().id()), offset, shards);
+        return shard(SubjectHash.of(key.subject().ownerId()), offset, shards);
     }
 
     /** Returns the {@link #spread} shards that hold a subject's counter entries and registers. */
     public int[] shardsOf(Subject subject) {
-        long hash = SubjectHash.of(subject.id());
+        long hash = SubjectHash.of(subject.ownerId());
         int[] found = new int[spread];
         for (int i = 0; i < spread; i++) {
             found[i] = shard(hash, i, shards);

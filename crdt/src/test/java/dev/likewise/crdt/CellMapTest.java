@@ -140,7 +140,7 @@ class CellMapTest {
         assertThat(users.size()).isBetween(4_800, 5_200);
         assertThat(users).allMatch(user -> second.contains(RegisterKey.hideAllCounts(user)));
         assertThat(users)
-                .noneMatch(user -> second.contains(new RegisterKey(Subject.likesOfComment("c"), user))
+                .noneMatch(user -> second.contains(new RegisterKey(Subject.likesOfComment("p", "c"), user))
                         || second.contains(new RegisterKey(Subject.comments(user), user))
                         || second.contains(RegisterKey.hideCount(user))
                         || second.contains(RegisterKey.base(user)));

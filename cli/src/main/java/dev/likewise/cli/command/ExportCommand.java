@@ -332,7 +332,7 @@ public final class ExportCommand extends ClientCommand {
         return report(done, summary, output);
     }
 
-    /** Writes the lines about comments last, because they name the comment's post, which may be on a later page. */
+    /** Writes the lines about comments last, because only then is it known whether each has its comment. */
     private void writeDump(Source source, Writer out, Output output) throws IOException {
         boolean ndjson = isNdjson(output);
         CsvExport csv = new CsvExport(escapeFormulas);
@@ -363,10 +363,10 @@ public final class ExportCommand extends ClientCommand {
     private static void convert(FeedPage page, MergedRegisters deferred, DumpConverter dump) throws IOException {
         for (FeedLine line : FeedLine.of(page)) {
             RegisterChange change = line.change();
-            if (DumpLine.involvesComments(change.key().subject())) {
+            if (change.key().subject().relation().isAboutComments()) {
                 deferred.merge(line);
             } else {
-                dump.convert(change, comment -> Optional.empty());
+                dump.convert(change);
             }
         }
     }

@@ -1,11 +1,9 @@
 package dev.likewise.cli.consumer;
 
 import dev.likewise.crdt.RegisterChange;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Converts registers into the lines of a dump. Skips and counts those that no import accepts. One thread. */
 public final class DumpConverter {
@@ -22,15 +20,14 @@ public final class DumpConverter {
         this.lines = lines;
     }
 
-    /** @param locations see {@link DumpLine#of} */
-    public void convert(RegisterChange change, Function<String, Optional<Subject>> locations) throws IOException {
+    public void convert(RegisterChange change) throws IOException {
         if (!change.isWellFormed()) {
             skipped++;
             return;
         }
         Optional<DumpLine> line;
         try {
-            line = DumpLine.of(change, locations);
+            line = DumpLine.of(change);
         } catch (IllegalArgumentException invalid) {
             skipped++;
             return;

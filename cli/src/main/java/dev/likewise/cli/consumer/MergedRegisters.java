@@ -5,7 +5,6 @@ import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.feature.transfer.DumpLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +19,8 @@ public final class MergedRegisters implements AutoCloseable {
     // The first byte of a key.
     /** phase, relation, subject, 0, element → the winning change. */
     private static final byte REGISTERS = 'r';
-    /** The id of a comment → relation, subject. Lines about a comment need its post, which may be in another shard. */
-    private static final byte LOCATIONS = 'p';
+    /** post, 0, the id of a comment → the top-level comment of a reply, or nothing. */
+    private static final byte COMMENTS = 'c';
 
     private final ScratchStore store;
 
@@ -48,10 +47,10 @@ public final class MergedRegisters implements AutoCloseable {
             store.put(key, Ids.utf8(line.json()));
             if (subject.relation().holdsComments() && change.present()) {
                 store.put(
-                        key(LOCATIONS, 0, register.element()),
-                        key(LOCATIONS, subject.relation().id(), subject.id()));
+                        commentKey(subject.ownerId(), register.element()),
+                        Ids.utf8(subject.isOfComment() ? subject.localId() : ""));
             } else if (subject.relation().holdsComments()) {
-                store.delete(key(LOCATIONS, 0, register.element()));
+                store.delete(commentKey(subject.ownerId(), register.element()));
             }
         }
     }
@@ -64,23 +63,37 @@ public final class MergedRegisters implements AutoCloseable {
         if (subject.relation() == Relation.ERASURE) {
             return 0;
         }
-        return subject.relation().access() == Relation.Access.AUTHORIZED && !DumpLine.involvesComments(subject) ? 1 : 2;
+        return subject.relation().access() == Relation.Access.AUTHORIZED
+                        && !subject.relation().isAboutComments()
+                ? 1
+                : 2;
     }
 
-    /** Writes a line for each register that is present. */
+    /** Writes a line for each register that is present, unless its comment is missing, which an import would reject. */
     public void writeTo(DumpConverter dump) throws IOException {
-        store.scan(REGISTERS, value -> dump.convert(parse(value), this::locationOf));
+        store.scan(REGISTERS, value -> {
+            RegisterChange change = parse(value);
+            String post = change.key().subject().ownerId();
+            if (change.key().comment().map(id -> hasComment(post, id)).orElse(true)) {
+                dump.convert(change);
+            }
+        });
     }
 
     private static RegisterChange parse(byte[] line) {
         return FeedLine.parse(new String(line, StandardCharsets.UTF_8)).change();
     }
 
-    private Optional<Subject> locationOf(String comment) {
-        return store.get(key(LOCATIONS, 0, comment))
-                .map(location -> new Subject(
-                        Relation.of(Byte.toUnsignedInt(location[1])),
-                        new String(location, 2, location.length - 2, StandardCharsets.UTF_8)));
+    private boolean hasComment(String post, String id) {
+        return store.get(commentKey(post, id))
+                .map(thread -> new String(thread, StandardCharsets.UTF_8))
+                .filter(thread ->
+                        thread.isEmpty() || store.get(commentKey(post, thread)).isPresent())
+                .isPresent();
+    }
+
+    private static byte[] commentKey(String post, String id) {
+        return key(COMMENTS, 0, post + '\0' + id);
     }
 
     private static byte[] key(byte table, int group, String text) {

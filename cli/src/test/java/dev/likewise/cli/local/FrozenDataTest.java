@@ -18,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,8 +74,12 @@ class FrozenDataTest {
         }
     }
 
+    static Stream<Path> exports() {
+        return Stream.concat(Stream.of(Releases.RC_1), releases().stream());
+    }
+
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("exports")
     void exportIsImported(Path release) throws IOException {
         try (RunningCommand node = node(dir.resolve("data"))) {
             Path export = release.resolve("data.ndjson");

@@ -26,7 +26,7 @@ class NewerStoreTest {
     private static final String NODE = "node --cluster ci --region us --name us-1 --shards 2 --data DIR/data"
             + " --gossip 127.0.0.1:0 --admin 127.0.0.1:0 --http 127.0.0.1:0";
     private static final String ERROR =
-            "was written by another version (data format 99, but this version reads only format 7): run the version";
+            "was written by another version (data format 99, but this version reads only format 8): run the version";
 
     @TempDir
     Path dir;
@@ -62,6 +62,17 @@ class NewerStoreTest {
         Files.write(backup.resolve("backup"), CheckedText.encode(List.of("likewise backup 2")));
 
         assertBackupIsRejectedUntouched("another version wrote it: use that version");
+    }
+
+    @Test
+    void storeOfTheFirstCandidateIsRejectedUntouchedWithItsRemedy() throws IOException {
+        Releases.unpack(Releases.RC_1, "data", dir);
+        String error =
+                "(data format 7, but this version reads only format 8): start it with that version, run its 'likewise export FILE', and 'likewise import FILE'";
+
+        assertRejectedUntouched(NODE, error);
+        assertRejectedUntouched(NODE + " --check", error);
+        assertRejectedUntouched("salvage DIR/data", error);
     }
 
     private Path newer(String name, String lost) throws IOException {

@@ -47,7 +47,7 @@ class OperatorCommandsTest {
             assertThat(peers.lines()).hasSize(2);
             assertThat(peers.lines().get(1))
                     .matches(
-                            "eu/eu-1/\\S+ +up, version \\S+, protocol 1 +[0-9]+ +[0-9.]+ +(\\S+ ms|\\?) +([+-]\\S+ ms|\\?) +[0-9.]+ (KiB|bytes) +[0-9.]+ (KiB|bytes)");
+                            "eu/eu-1/\\S+ +up, version \\S+, protocol 2 +[0-9]+ +[0-9.]+ +(\\S+ ms|\\?) +([+-]\\S+ ms|\\?) +[0-9.]+ (KiB|bytes) +[0-9.]+ (KiB|bytes)");
 
             CommandRun.of("like", "p1", "--user", "u1", "--url", us.http());
             CommandRun explained = CommandRun.of("explain", "p1", "u1", "--url", us.http());

@@ -42,16 +42,18 @@ public sealed interface Change {
             implements Change {}
 
     /**
-     * Any other record, which is identified by {@code relationId}, {@code subject} and {@code element}.
+     * Any other record, which is identified by {@code relationId}, {@code post}, {@code subject} and {@code element}.
      *
      * @param recordType such as {@code comment} or {@code block}; empty if the node does not know it
+     * @param post the post of a record that is about a comment; otherwise empty
      * @param content its rank, of which a higher one wins over a greater version, and its fields as JSON, such as the
      *     text and status of a comment
-     * @param context the post and the authors that a comment or a like of a comment refers to
+     * @param context the authors that a comment or a like of a comment refers to
      */
     record Other(
             int relationId,
             String recordType,
+            String post,
             String subject,
             String element,
             boolean present,
@@ -73,7 +75,7 @@ public sealed interface Change {
      */
     record Metadata(Optional<String> eventId, String version, Instant since, String region, int shard) {
         private RegisterChange register(RegisterKey key, int weight, int kind, Content content, Context context) {
-            Ids.check("subject", key.subject().id());
+            key.subject().check();
             Ids.check("element", key.element());
             HybridTimestamp time = HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, since));
             return new RegisterChange(
@@ -121,6 +123,7 @@ public sealed interface Change {
         return new Other(
                 line.required("relation_id").asInt(),
                 line.path("record_type").asText(),
+                line.path("post").asText(),
                 text(line, "subject"),
                 text(line, "element"),
                 line.required("present").asBoolean(),
@@ -130,7 +133,6 @@ public sealed interface Change {
                         line.path("author").asText(),
                         line.has("value") ? line.get("value").toString() : ""),
                 new Context(
-                        line.path("post").asText(),
                         line.path("post_author").asText(),
                         line.path("parent_author").asText(),
                         line.path("reply_to_author").asText(),
@@ -157,7 +159,7 @@ public sealed interface Change {
                     like.liked ? 1 : 0,
                     like.reactionKind,
                     Content.NONE,
-                    Context.ofLike(like.postAuthor.orElse("")));
+                    Context.ofPost(like.postAuthor.orElse("")));
         }
         if (this instanceof BaseCount base) {
             return base.metadata.register(RegisterKey.base(base.post), base.count, 0, Content.NONE, Context.NONE);
@@ -169,7 +171,10 @@ public sealed interface Change {
                     new RegisterKey(subject, entry.user), entry.active ? 1 : 0, 0, Content.NONE, Context.NONE);
         }
         if (this instanceof Other other) {
-            Subject subject = new Subject(dev.likewise.crdt.Relation.of(other.relationId), other.subject);
+            dev.likewise.crdt.Relation relation = dev.likewise.crdt.Relation.of(other.relationId);
+            Subject subject = other.post.isEmpty() || relation.subject() == IdType.POST
+                    ? new Subject(relation, other.subject)
+                    : Subject.ofComment(relation, other.post, other.subject);
             return other.metadata.register(
                     new RegisterKey(subject, other.element),
                     other.present ? 1 : 0,

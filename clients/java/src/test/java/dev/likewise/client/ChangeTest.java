@@ -43,15 +43,19 @@ class ChangeTest {
         RegisterChange change = new RegisterChange(
                 "event",
                 2,
-                new RegisterKey(new Subject(relation, "subject"), "element"),
+                new RegisterKey(
+                        relation.subject() == IdType.POST_AND_COMMENT
+                                ? Subject.ofComment(relation, "post", "comment")
+                                : new Subject(relation, "subject"),
+                        "element"),
                 1,
                 hasBody || relation.payload() == Payload.KIND ? 3 : 0,
                 hasBody ? new Content((1L << 53) + 1, "ann", "{\"text\":\"你好\\n😀\"}") : Content.NONE,
                 SINCE,
                 VERSION,
                 relation == Relation.LIKE
-                        ? Context.ofLike("author")
-                        : relation.isNamed() ? Context.NONE : new Context("post", "a", "b", "c", "d", "e"));
+                        ? Context.ofPost("author")
+                        : relation.isNamed() ? Context.NONE : new Context("a", "b", "c", "d", "e"));
 
         String line = new String(ChangeLines.encode(List.of(change)), StandardCharsets.UTF_8);
 

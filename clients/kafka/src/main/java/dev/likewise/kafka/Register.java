@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param kind the reaction of a like, or the status of a comment
  * @param author the author of a comment or a reported text; otherwise {@code null}
  * @param value the fields of its body, as in the change feed; {@code null} if it has none
- * @param context the post and the authors that it refers to, as the node knew them
+ * @param context the authors that it refers to, as the node knew them
  * @param sinceMicros when the register became present, since the Unix epoch
  */
 public record Register(
@@ -110,14 +110,9 @@ public record Register(
     /** Throws a {@link RuntimeException} unless a node could have written this register. */
     void validate() {
         RegisterKey key = key();
-        Ids.check("subject", key.subject().id());
+
         Ids.check("element", element);
-        Stream.of(
-                        context.post(),
-                        context.postAuthor(),
-                        context.parentAuthor(),
-                        context.replyToAuthor(),
-                        context.commentAuthor())
+        Stream.of(context.postAuthor(), context.parentAuthor(), context.replyToAuthor(), context.commentAuthor())
                 .filter(id -> !id.isEmpty())
                 .forEach(id -> Ids.check("context", id));
         withoutValue();

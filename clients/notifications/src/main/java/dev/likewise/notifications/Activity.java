@@ -95,15 +95,16 @@ public record Activity(
     private static List<Activity> of(RegisterChange change, State state) {
         RegisterKey key = change.key();
         Relation relation = key.subject().relation();
-        String subject = key.subject().id();
+        String subject = key.subject().localId();
         Context context = change.context();
-        String post = relation.subject() == Relation.IdType.POST ? subject : context.post();
+        String post =
+                relation.subject() == Relation.IdType.USER ? "" : key.subject().ownerId();
         boolean isComment = relation.holdsComments();
         List<Activity> activities = new ArrayList<>();
         recipients(relation, subject, context)
                 .forEach((recipient, type) -> activities.add(new Activity(
                         state,
-                        relation.id() + "\0" + subject + "\0" + key.element(),
+                        relation.id() + "\0" + key.subject().id() + "\0" + key.element(),
                         type,
                         recipient,
                         isComment ? change.content().author() : key.element(),

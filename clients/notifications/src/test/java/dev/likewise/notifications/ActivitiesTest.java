@@ -80,24 +80,24 @@ class ActivitiesTest {
     }
 
     private Written comment(String post, String id, String author) {
-        return new Written(Subject.comments(post), id, author, new Context(post, "ann", "", "", "", ""));
+        return new Written(Subject.comments(post), id, author, new Context("ann", "", "", "", ""));
     }
 
     private Written reply(String id, String author, String parentAuthor, String replyToAuthor) {
         return new Written(
-                Subject.replies("by-" + parentAuthor),
+                Subject.replies("p1", "by-" + parentAuthor),
                 id,
                 author,
-                new Context("p1", "ann", parentAuthor, replyToAuthor, "", ""));
+                new Context("ann", parentAuthor, replyToAuthor, "", ""));
     }
 
     private void likeComment(String user, String commentAuthor, int weight) {
         stage.write(stage.change(
-                new RegisterKey(Subject.likesOfComment("by-" + commentAuthor), user),
+                new RegisterKey(Subject.likesOfComment("p1", "by-" + commentAuthor), user),
                 weight,
                 0,
                 Content.NONE,
-                weight == 0 ? Context.NONE : new Context("p1", "ann", "", "", commentAuthor, ""),
+                weight == 0 ? Context.NONE : new Context("ann", "", "", commentAuthor, ""),
                 stage.now()));
     }
 
@@ -278,7 +278,7 @@ class ActivitiesTest {
         stage.pass(ofMinutes(5));
         reply.moderate(FILTERED);
         // Ann has deleted her comment, but is still the post's author.
-        reply.context = new Context("p1", "ann", "", "", "", "");
+        reply.context = new Context("ann", "", "", "", "");
         reply.moderate(VISIBLE);
         stage.pass(ofHours(1));
 
@@ -380,7 +380,7 @@ class ActivitiesTest {
     @Test
     void replyInAThreadThatTheRecipientCannotSeeNotifiesNobody() {
         Written underHidden = reply("r1", "troll", "troll", "");
-        underHidden.context = new Context("p1", "ann", "troll", "", "", "filtered");
+        underHidden.context = new Context("ann", "troll", "", "", "filtered");
         underHidden.add();
         stage.set(new RegisterKey(new Subject(Relation.BLOCKS, "victim"), "rude"), true);
         reply("r2", "bob", "rude", "victim").add();

@@ -82,7 +82,7 @@ final class RulesFixture implements NotificationStore {
     }
 
     void write(RegisterKey key, int weight, String author, Instant since) {
-        write(change(key, weight, 0, Content.NONE, Context.ofLike(author), since));
+        write(change(key, weight, 0, Content.NONE, Context.ofPost(author), since));
     }
 
     void like(String post, String user, String author) {

@@ -54,8 +54,8 @@ public final class Values {
     public static final Gen<String> ID = Gen.oneOf(
             List.of(Gen.of(List.of("p", "q", "post-1", "ünï", "👍", "\uffee")), Values::anyId, Values::longId));
 
-    public static final Gen<RegisterKey> REGISTER_KEY = random -> new RegisterKey(
-            new Subject(Relation.of(random.coin() ? 1 : random.between(1, 255)), ID.draw(random)), ID.draw(random));
+    public static final Gen<RegisterKey> REGISTER_KEY = random ->
+            new RegisterKey(subject(Relation.of(random.coin() ? 1 : random.between(1, 255)), random), ID.draw(random));
 
     public static final Gen<HybridTimestamp> TIME =
             Gen.oneOf(List.of(random -> new HybridTimestamp(random.below(4)), NATURAL.map(HybridTimestamp::new)));
@@ -195,5 +195,11 @@ public final class Values {
         Body body = random.coin() ? Body.NONE : BODY.draw(random);
         HybridTimestamp since = present ? HybridTimestamp.min(STAMP.draw(random).time(), stamp.time()) : stamp.time();
         return new LwwRegister(stamp, present, credits, since, present ? body : body.removed());
+    }
+
+    private static Subject subject(Relation relation, Seeded random) {
+        return relation.subject() == Relation.IdType.POST_AND_COMMENT
+                ? Subject.ofComment(relation, ID.draw(random), ID.draw(random))
+                : new Subject(relation, ID.draw(random));
     }
 }

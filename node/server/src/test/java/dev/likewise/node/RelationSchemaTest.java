@@ -48,7 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,13 +114,18 @@ class RelationSchemaTest {
 
     private static RegisterKey keyFor(Relation relation) {
         if (relation == Relation.REPORTED_TEXT) {
-            return REPORTED.key(COMMENT);
+            return REPORTED.key(POST, COMMENT);
         }
         if (relation == Relation.VIEWERS) {
             return RegisterKey.importedSketch(POST, BODIES.get(relation));
         }
+        if (relation.subject() == IdType.POST_AND_COMMENT) {
+            return new RegisterKey(
+                    Subject.ofComment(relation, POST, COMMENT),
+                    relation == Relation.REPLY ? REPLY : idFor(relation.element()));
+        }
         boolean twice = relation.element() == relation.subject();
-        String element = !twice ? idFor(relation.element()) : relation.element() == IdType.USER ? OTHER : REPLY;
+        String element = twice ? OTHER : idFor(relation.element());
         return new RegisterKey(new Subject(relation, idFor(relation.subject())), element);
     }
 
@@ -129,7 +133,7 @@ class RelationSchemaTest {
         return switch (type) {
             case POST -> POST;
             case USER -> USER;
-            case COMMENT_ID -> COMMENT;
+            case COMMENT_ID, POST_AND_COMMENT -> COMMENT;
             case SINGLETON -> Relation.FLAG;
             case OPAQUE -> "opaque";
         };
@@ -159,8 +163,7 @@ class RelationSchemaTest {
                 LwwRegister.NEVER, 1, write.kind(), write.body(), HybridTimestamp.ofMicros(created), changed);
         RegisterChange change = DumpValues.change("", 0, write.key(), register, Context.NONE);
 
-        DumpLine line = DumpLine.of(change, comment -> Optional.of(Subject.comments(POST)))
-                .orElseThrow();
+        DumpLine line = DumpLine.of(change).orElseThrow();
 
         assertThat(DumpLine.decode(DumpLine.encode(List.of(line))).get(0).toWrite())
                 .isEqualTo(write);
@@ -187,7 +190,7 @@ class RelationSchemaTest {
                     .isEqualTo(userData()
                             .filter(relation -> wholeStore
                                     || relation.subject() == IdType.POST
-                                    || relation.subject() == IdType.COMMENT_ID)
+                                    || relation.subject() == IdType.POST_AND_COMMENT)
                             .count());
         }
     }
@@ -280,24 +283,37 @@ class RelationSchemaTest {
         return new ObjectMapper().readTree(page.body()).required("records").findValuesAsText("type");
     }
 
-    /** Clients choose comment ids, so two regions can accept the same id under different posts. */
-    @ParameterizedTest
-    @ValueSource(strings = {"post-a", "post-b"})
-    void recoveryChecksEveryPostOfACommentId(String erased) throws Exception {
-        String kept = erased.equals("post-a") ? "post-b" : "post-a";
-        BackdatedWrite comment = sample(Relation.COMMENT);
-        Function<String, BackdatedWrite> under = post -> new BackdatedWrite(
-                new RegisterKey(Subject.comments(post), COMMENT), 1, comment.date(), comment.kind(), comment.body());
-        List<BackdatedWrite> lost =
-                List.of(under.apply(erased), under.apply(kept), sample(Relation.REPLY), sample(Relation.REPORT));
+    /** Their comment may have been lost with a disk, and another post may have one with the same id. */
+    @Test
+    void erasureOfAPostFindsRepliesWithoutTheirCommentAndSparesSimilarPosts() throws Exception {
+        List<BackdatedWrite> doomed = samples().stream()
+                .filter(write -> write.key().subject().isOfComment())
+                .toList();
+        List<BackdatedWrite> kept = Stream.of("the-pos", "the-post ", "the-post2")
+                .flatMap(post -> doomed.stream()
+                        .map(write -> new BackdatedWrite(
+                                new RegisterKey(
+                                        Subject.ofComment(write.key().subject().relation(), post, COMMENT),
+                                        write.key().element()),
+                                1,
+                                write.date(),
+                                write.kind(),
+                                write.body())))
+                .toList();
+        List<BackdatedWrite> all = Stream.concat(doomed.stream(), kept.stream()).toList();
         try (TestCluster cluster = new TestCluster(dir)) {
             Node node = cluster.bootstrap("eu");
+            BackdatedWrites.write(node.writes(), all);
+            assertThat(present(node, doomed)).hasSize(4);
+
             node.erasures()
-                    .erase(List.of(new Erasure(Erasure.Kind.POST, erased)))
+                    .erase(List.of(new Erasure(Erasure.Kind.POST, POST)))
                     .toCompletableFuture()
                     .join();
 
-            assertThat(recovered(node, lost)).containsExactly(under.apply(kept));
+            await().untilAsserted(() -> assertThat(present(node, doomed)).isEmpty());
+            assertThat(present(node, kept)).hasSameSizeAs(kept);
+            assertThat(recovered(node, all)).isEqualTo(kept);
         }
     }
 
@@ -342,7 +358,7 @@ class RelationSchemaTest {
     }
 
     private static boolean isErasedWith(IdType erased, Relation relation) {
-        boolean namesComment = relation.subject() == IdType.COMMENT_ID || relation.element() == IdType.COMMENT_ID;
+        boolean namesComment = relation.subject() == IdType.POST_AND_COMMENT || relation.element() == IdType.COMMENT_ID;
         return relation.subject() == erased
                 || relation.element() == erased
                 || (erased == IdType.POST ? namesComment : relation.erasure() == Relation.ErasureRule.WITH_TEXT);

@@ -13,7 +13,7 @@ import java.util.OptionalInt;
 public record Build(String version, int minProtocol, int maxProtocol) {
     /** Returns this code under the given release name. */
     public static Build current(String version) {
-        return new Build(version, 1, 1);
+        return new Build(version, 2, 2);
     }
 
     public boolean speaks(int protocol) {

@@ -10,6 +10,7 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Frames;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class EncountersTest {
     private void connect(String host, RunHistory runs, long clock) {
         ClusterMember member = new ClusterMember(0, List.of(), List.of(), false, ClusterMember.MAIN_CELL, false, runs);
         HelloFrame.Builder hello = HelloFrame.newBuilder()
-                .setProtocol(1)
+                .setProtocol(Build.current("test").maxProtocol())
                 .setCluster("likes")
                 .setShards(TestNode.SHARDS)
                 .setSpread(1)

@@ -209,7 +209,7 @@ class GossipTest {
 
     private static HelloFrame.Builder helloOf(ReplicaId peer) {
         return HelloFrame.newBuilder()
-                .setProtocol(1)
+                .setProtocol(Build.current("test").maxProtocol())
                 .setCluster("likes")
                 .setShards(TestNode.SHARDS)
                 .setSpread(1)
@@ -368,7 +368,7 @@ class GossipTest {
         a.driver.clear();
         receive(Frame.getDefaultInstance());
         assertThat(rejected()).isEqualTo(RejectionFrame.Code.MALFORMED);
-        assertThat(a.driver.lastWritten().getRejection().getReason()).contains("not part of protocol 1");
+        assertThat(a.driver.lastWritten().getRejection().getReason()).contains("not part of protocol 2");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.ReportFrame;
 import dev.likewise.replication.proto.ShardReport;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.Frames;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ class NamesakesTest {
         List.of(PREVIOUS, SIBLING, TestNode.id("c"))
                 .forEach(member -> report.addMembers(Frames.entry(member, ClusterMember.UNKNOWN)));
         HelloFrame.Builder hello = HelloFrame.newBuilder()
-                .setProtocol(1)
+                .setProtocol(Build.current("test").maxProtocol())
                 .setCluster("likes")
                 .setShards(TestNode.SHARDS)
                 .setSpread(1)

@@ -71,9 +71,9 @@ abstract class ElementIndexConformance extends RegisterConformance {
     @Test
     void derivedRowsFollowTheirRegisters() {
         RegisterKey comment = new RegisterKey(Subject.comments("post"), "c");
-        RegisterKey later = new RegisterKey(Subject.replies("a"), "c1");
+        RegisterKey later = new RegisterKey(Subject.replies("p", "a"), "c1");
         ReportedText text = new ReportedText("ann", "text");
-        RegisterKey copy = text.key("c");
+        RegisterKey copy = text.key("post", "c");
         putComment(later, CommentStatus.FILTERED);
         putComment(comment, CommentStatus.PENDING);
         draft(1).put(copy, holding(0, text.body())).commit();

@@ -47,6 +47,7 @@ final class SampleIds {
             for (int relation : new int[] {255, 1, 2, 128}) {
                 subjects.add(new Subject(Relation.of(relation), Ids.check("subject", id)));
             }
+            subjects.add(Subject.replies(id, id));
         }
         return subjects;
     }

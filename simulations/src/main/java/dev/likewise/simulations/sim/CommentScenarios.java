@@ -16,7 +16,7 @@ import java.util.Optional;
 final class CommentScenarios extends Scenarios {
     private static final HybridTimestamp CREATED_AT = HybridTimestamp.ofMicros(Timeline.Clock.START_MICROS);
     private static final RegisterKey COMMENT = new RegisterKey(Subject.comments(Cluster.POST), "c1");
-    private static final RegisterKey REPLY = new RegisterKey(Subject.replies("c1"), "c2");
+    private static final RegisterKey REPLY = new RegisterKey(Subject.replies(Cluster.POST, "c1"), "c2");
 
     @Script("a comment is deleted in one region, and later replied to, edited and approved in the others")
     void deletionAndReplyDuringAPartition() {

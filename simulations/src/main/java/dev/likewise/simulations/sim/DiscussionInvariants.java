@@ -6,7 +6,6 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReportedText;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.Discussion;
@@ -184,14 +183,15 @@ final class DiscussionInvariants {
 
     private static boolean hasOpenReport(RegisterReader reader, CommentRow row) {
         return (row.comment().status() == CommentStatus.DELETED
-                        || !reader.elementsAfter(Subject.reports(row.id()), "", 1)
+                        || !reader.elementsAfter(row.subjectIn(Relation.REPORT), "", 1)
                                 .isEmpty())
-                && !reader.elementsAfter(Subject.reportedTexts(row.id()), "", 1).isEmpty();
+                && !reader.elementsAfter(row.subjectIn(Relation.REPORTED_TEXT), "", 1)
+                        .isEmpty();
     }
 
     private void checkReportedTexts(SimNode node, RegisterReader reader, RegisterKey comment) {
         for (ReportedText text : reported.getOrDefault(comment, Set.of())) {
-            LwwRegister copy = reader.register(text.key(comment.element()));
+            LwwRegister copy = reader.register(text.key(postOf(comment.element()), comment.element()));
             require(
                     copy.present()
                             || copy.isNever()

@@ -42,7 +42,7 @@ final class ErasureInvariants {
     private final Map<SimNode, MemberTable> membersAtPass = new HashMap<>();
 
     private final Map<Erasure, MemberTable> membersAtCompletion = new HashMap<>();
-    private final Set<RegisterKey> removedByErasers = new HashSet<>();
+
     private final Set<RegisterKey> recovered = new HashSet<>();
 
     ErasureInvariants(World world, DisasterInvariants disasters) {
@@ -76,9 +76,7 @@ final class ErasureInvariants {
         for (PendingWrite write : writes) {
             RegisterKey key = write.key();
             LwwRegister held = node.register(key);
-            if (!write.present()) {
-                removedByErasers.add(key);
-            }
+
             world.trace.log(node.index, world.shardOf(key), () -> "erasure writes " + EventTrace.key(key));
             if (key.subject().relation() != Relation.ERASURE
                     && requested.stream().noneMatch(erasure -> mayChange(erasure, key, held))) {
@@ -160,11 +158,11 @@ final class ErasureInvariants {
                 // A retired node may accept writes after the completion, and nothing distinguishes them from new ones.
                 HybridTimestamp time =
                         key.subject().relation() == Relation.REPORTED_TEXT && erasure.kind() == Erasure.Kind.USER
-                                ? Comment.timeIn(key.subject().id())
+                                ? Comment.timeIn(key.subject().localId())
                                 : held.stamp().time();
                 boolean isNew =
                         (recovered.contains(key) || isFromOtherSide(erasure, held)) && time.compareTo(provenAt) > 0;
-                if (held.present() && isDataOf(erasure, key, held) && !isNew && !isOrphan(erasure, key)) {
+                if (held.present() && isDataOf(erasure, key, held) && !isNew) {
                     throw new InvariantViolation(
                             invariant, node, world.shardOf(key), erasure.id() + ": " + describe(key, held));
                 }
@@ -214,29 +212,6 @@ final class ErasureInvariants {
 
     private Set<RegisterKey> commentsOf(Erasure user) {
         return written.getOrDefault(user.id(), Set.of());
-    }
-
-    /**
-     * Whether a register belongs to a comment that was lost with a disk. Nothing then links it to the post, so it is
-     * neither shown nor exported, and only the erasure of its user removes it.
-     */
-    private boolean isOrphan(Erasure erasure, RegisterKey key) {
-        RegisterKey comment = key.comment().map(world.discussions::keyOf).orElse(null);
-        if (erasure.kind() != Erasure.Kind.POST
-                || comment == null
-                || key.subject().id().equals(erasure.id())) {
-            return false;
-        }
-        return isLost(comment)
-                || (comment.subject().relation() == Relation.REPLY
-                        && isLost(world.discussions.keyOf(comment.subject().id())));
-    }
-
-    private boolean isLost(RegisterKey key) {
-        return !removedByErasers.contains(key)
-                && world.nodes.stream()
-                        .filter(node -> !node.isAbsent() && !disasters.isSuspect(node))
-                        .noneMatch(node -> node.register(key).present());
     }
 
     private static String describe(RegisterKey key, LwwRegister register) {

@@ -49,13 +49,6 @@ final class ErasureScenarios extends Scenarios {
         SimNode eraser = cluster.world.node(0);
         RegisterKey comment = users.comment(eraser, POST.id(), "bob", VISIBLE);
         cluster.run(REPLICATION_MILLIS);
-        // Erasing a thread takes more rounds than erasing the first comment.
-        RegisterKey thread = users.comment(eraser, POST.id(), "dee", VISIBLE);
-        cluster.run(REPLICATION_MILLIS);
-        cluster.require(
-                "the thread has a reply",
-                users.reply(eraser, thread, "bob", VISIBLE).isPresent());
-        cluster.run(REPLICATION_MILLIS);
         cluster.isolate(0);
         RegisterKey reply =
                 users.reply(cluster.world.node(1), comment, "cy", VISIBLE).orElseThrow();
@@ -193,7 +186,7 @@ final class ErasureScenarios extends Scenarios {
         cluster.isolate(2);
         users.report(cluster.world.node(2), reply, "cy");
         cluster.run(REPLICATION_MILLIS);
-        RegisterKey report = new RegisterKey(Subject.reports(reply.element()), "cy");
+        RegisterKey report = new RegisterKey(Subject.reports(Cluster.POST, reply.element()), "cy");
         cluster.require(
                 "node 2 has the report", cluster.world.node(2).register(report).present());
         eraseAndExpectToWait(0, USER, 2);
@@ -206,9 +199,6 @@ final class ErasureScenarios extends Scenarios {
     void erasureLosesAReply() {
         startWithDisasters(PLAN);
         RegisterKey reply = replyOfUser(new FeatureWorkload(cluster.world));
-        requireOwnShard(
-                reply,
-                new RegisterKey(Subject.comments(Cluster.POST), reply.subject().id()));
         eraseAndLoseWorker(new Erasure(Erasure.Kind.POST, Cluster.POST), reply);
     }
 

@@ -154,7 +154,7 @@ final class EventTrace {
     }
 
     static String key(RegisterKey key) {
-        return key.subject().id() + "/" + key.element();
+        return key.subject().localId() + "/" + key.element();
     }
 
     /** Names the kind of a counter, unless it is the default. */
@@ -167,7 +167,7 @@ final class EventTrace {
         delta.registers().forEach(tap -> text.append(", " + key(tap.key()) + " " + register(tap.register())));
         delta.counterEntries()
                 .forEach((subject, owned) -> owned.forEach((id, entry) -> text.append(", counter entry of "
-                        + subject.id() + forKind(id.kind()) + " +" + entry.positive() + " -" + entry.negative())));
+                        + subject.localId() + forKind(id.kind()) + " +" + entry.positive() + " -" + entry.negative())));
         return text.toString();
     }
 }

@@ -34,14 +34,16 @@ enum StabilityMutation implements Mutation {
             return withApplied(correct, StabilityMutation::shared);
         }
     },
-    /** An erasure removes a comment's register before the replies that can only be found through it. */
-    PATH_REMOVED_EARLY(Detector.scenario("erasure-loses-a-reply")) {
+    /** The erasure of a post finds a reply only through its comment, which an earlier pass may have removed. */
+    ORPHANS_NOT_ERASED(Detector.scenario("interrupted-erasure-joins-its-cluster")) {
         @Override
         public List<PendingWrite> erasureWrites(List<PendingWrite> correct) {
             return correct.stream()
-                    .map(write -> write.key().subject().relation() == Relation.COMMENT
-                            ? PendingWrite.of(TapRequest.plain(write.key(), false, TapRequest.Age.now()))
-                            : write)
+                    .filter(write -> write.key().subject().relation() != Relation.REPLY
+                            || correct.stream()
+                                    .anyMatch(other -> other.key()
+                                            .element()
+                                            .equals(write.key().subject().localId())))
                     .toList();
         }
     },

@@ -195,7 +195,8 @@ final class Workload {
                 : comments.get(Math.max(0, comments.size() - random.between(1, COMMENTS_IN_USE)));
         if (comment == null || random.chance(NEW_COMMENT_PERCENT)) {
             Subject under = comment != null && random.chance(REPLY_PERCENT)
-                    ? Subject.replies(comment.key().element())
+                    ? Subject.replies(
+                            comment.key().subject().ownerId(), comment.key().element())
                     : Subject.comments(post);
             HybridTimestamp createdAt =
                     HybridTimestamp.ofMicros(world.node(node).clock.wallMicros());

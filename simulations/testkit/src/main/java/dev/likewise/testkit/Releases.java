@@ -11,12 +11,17 @@ import java.util.zip.ZipInputStream;
 
 /** The frozen fixtures of the releases. See {@code simulations/compatibility/README.md}. */
 public final class Releases {
+    /** The data directory and the export of a candidate whose store no release reads. */
+    public static final Path RC_1 = Repository.ROOT.resolve("simulations/compatibility/1.0.0-rc.1");
+
     private Releases() {}
 
     /** Returns the directory of each release. */
     public static List<Path> all() {
         try (Stream<Path> files = Files.list(Repository.ROOT.resolve("simulations/compatibility"))) {
-            return files.filter(Files::isDirectory).sorted().toList();
+            return files.filter(file -> file.getFileName().toString().matches("[0-9]+\\.[0-9]+"))
+                    .sorted()
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -51,7 +51,7 @@ record Archive(ArchiveStorage target) {
     static final int UNCOMPRESSED_BYTES_MAX = 64 << 20;
 
     private static final String MARKER_FILE = "likewise-archive";
-    private static final byte[] FORMAT = Ids.utf8("format 1\n");
+    private static final byte[] FORMAT = Ids.utf8("format 2\n");
     private static final String COMMITS = "commits";
     private static final String MANIFESTS = "manifests";
     private static final String EXPORTS = "exports";

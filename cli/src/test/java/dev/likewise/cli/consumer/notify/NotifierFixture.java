@@ -86,7 +86,7 @@ final class NotifierFixture implements AutoCloseable, Channel, Notifier.FeedStat
 
     /** A write at the current time, which is not in the feed yet. */
     FeedLine change(RegisterKey key, int weight, String author, Instant since) {
-        return change(key, weight, 0, Content.NONE, Context.ofLike(author), since);
+        return change(key, weight, 0, Content.NONE, Context.ofPost(author), since);
     }
 
     FeedLine change(RegisterKey key, int weight, int kind, Content content, Context context, Instant since) {

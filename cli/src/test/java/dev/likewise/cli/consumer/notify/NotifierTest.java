@@ -48,7 +48,7 @@ class NotifierTest {
     private static final long ADDED = 1;
     private static final long EDITED = 2;
     private static final long MODERATED = 3;
-    private static final Context ON_POST = new Context("p1", "ann", "", "", "", "");
+    private static final Context ON_POST = new Context("ann", "", "", "", "");
 
     @TempDir
     Path dir;
@@ -389,11 +389,11 @@ class NotifierTest {
 
     @Test
     void commentsTheirLikesAndFollowsReachTheRules() {
-        RegisterKey reply = new RegisterKey(Subject.replies("c1"), "r1");
-        RegisterKey like = new RegisterKey(Subject.likesOfComment("c1"), "cy");
+        RegisterKey reply = new RegisterKey(Subject.replies("p1", "c1"), "r1");
+        RegisterKey like = new RegisterKey(Subject.likesOfComment("p1", "c1"), "cy");
         stage.write(written(comment("c1"), "bob", VISIBLE, ADDED, ON_POST));
-        stage.write(written(reply, "ann", VISIBLE, ADDED, new Context("p1", "ann", "bob", "", "", "")));
-        stage.write(stage.change(like, 1, 0, Content.NONE, new Context("p1", "ann", "", "", "bob", ""), stage.now()));
+        stage.write(written(reply, "ann", VISIBLE, ADDED, new Context("ann", "bob", "", "", "")));
+        stage.write(stage.change(like, 1, 0, Content.NONE, new Context("ann", "", "", "bob", ""), stage.now()));
         stage.set(follower("dora"), true);
         stage.pass(ofMinutes(5));
         assertThat(stage.texts())
@@ -439,9 +439,8 @@ class NotifierTest {
     @Test
     void textIsNeverStoredAndErasedIdsDisappear() throws RocksDBException {
         Instant since = stage.now();
-        RegisterKey reply = new RegisterKey(Subject.replies("by-erased-other"), "reply-1");
-        stage.write(
-                written(reply, "erased-user", VISIBLE, ADDED, new Context("p1", "ann", "erased-other", "", "", "")));
+        RegisterKey reply = new RegisterKey(Subject.replies("p1", "by-erased-other"), "reply-1");
+        stage.write(written(reply, "erased-user", VISIBLE, ADDED, new Context("ann", "erased-other", "", "", "")));
         stage.write(written(comment("comment-1"), "erased-user", PENDING, ADDED, ON_POST));
         stage.set(follower("erased-user"), true);
         stage.pass(ofMinutes(1));

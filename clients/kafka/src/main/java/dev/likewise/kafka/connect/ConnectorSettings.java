@@ -2,7 +2,6 @@ package dev.likewise.kafka.connect;
 
 import dev.likewise.client.Likewise;
 import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Relation.IdType;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.kafka.CommonSettings;
 import java.time.Duration;
@@ -94,9 +93,7 @@ final class ConnectorSettings extends CommonSettings {
             return getList(INCLUDE).contains(RELATIONS);
         }
         // A relation that only a newer node knows may also be about comments.
-        if (relation.subject() == IdType.COMMENT_ID
-                || relation.element() == IdType.COMMENT_ID
-                || relation.recordType().isEmpty()) {
+        if (relation.isAboutComments() || relation.recordType().isEmpty()) {
             return getList(INCLUDE).contains(COMMENTS);
         }
         // A sketch is only an estimate, yet each batch of views rewrites all its kilobytes.

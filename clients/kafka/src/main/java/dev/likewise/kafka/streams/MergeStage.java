@@ -185,10 +185,10 @@ final class MergeStage extends Stage<byte[]> {
             if (hasExpired || sweep.applying().stream().anyMatch(export -> export.lacks(row))) {
                 rows.put(entry.key, null);
                 publish(row.register(), row.register().removed(), "missing");
-            } else if (!context.equals(context.withoutAuthors())
+            } else if (!context.equals(Context.NONE)
                     && now() - row.register().sinceMillis() > TOMBSTONE_RETENTION.toMillis()) {
                 // Notifications no longer need the authors, whose erasure would not touch this row.
-                Register anonymous = row.register().withContext(context.withoutAuthors());
+                Register anonymous = row.register().withContext(Context.NONE);
                 rows.put(entry.key, new Row(anonymous, row.generation(), row.receivedMillis()));
             }
         }

@@ -236,7 +236,8 @@ public final class RegisterDump {
                     .put("target_type", relation.subject().name().toLowerCase(Locale.ROOT));
             line.put("target", subject.id()).put("user", register.element()).put("active", true);
         } else {
-            line.put("relation_id", relation.id()).put("subject", subject.id()).put("element", register.element());
+            line.put("relation_id", relation.id()).put("post", subject.isOfComment() ? subject.ownerId() : null);
+            line.put("subject", subject.localId()).put("element", register.element());
             line.put("present", true).put("kind", register.kind()).put("rank", Long.toString(register.rank()));
             line.put("author", register.author()).set("value", register.value());
             line.properties().removeIf(field -> field.getValue().isNull());

@@ -3,7 +3,6 @@ package dev.likewise.kafka.streams;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.likewise.crdt.Comment;
-import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
@@ -103,9 +102,7 @@ record Transition(Register before, Register after, String cause) {
         event.put("event_id", eventId);
         event.put("type", noun + (old.isEmpty() ? "_created" : current.isEmpty() ? "_removed" : "_updated"));
         event.putAll(fields);
-        // The node can no longer find the post of a comment that is being erased.
-        boolean isOrphan = after.context().equals(Context.NONE);
-        event.putAll(Json.fields(isOrphan ? before.context().withoutAuthors() : after.context()));
+        event.putAll(Json.fields(after.context()));
         event.put("delta", (current.isPresent() ? after.weight() : 0) - (old.isPresent() ? before.weight() : 0));
         event.put("at", Instant.ofEpochMilli(version.time().millis()));
         event.put("region", version.replica().region());
@@ -117,10 +114,13 @@ record Transition(Register before, Register after, String cause) {
     private static Map<String, Object> ids(RegisterKey key) {
         Relation relation = key.subject().relation();
         Map<String, Object> ids = new LinkedHashMap<>();
+        if (relation.isAboutComments()) {
+            ids.put("post", key.subject().ownerId());
+        }
         if (relation.holdsComments()) {
-            ids.put(
-                    relation == Relation.REPLY ? "parent" : "post",
-                    key.subject().id());
+            if (relation == Relation.REPLY) {
+                ids.put("parent", key.subject().localId());
+            }
             ids.put("comment", key.element());
         } else if (relation == Relation.LIKE) {
             ids.put("post", key.subject().id());
@@ -132,8 +132,10 @@ record Transition(Register before, Register after, String cause) {
                     relation.isNamed() ? relation.name() : relation.recordType().orElse("id_" + relation.id()));
             ids.put(
                     "target_type",
-                    relation.subject().name().toLowerCase(Locale.ROOT).replace("_id", ""));
-            ids.put("target", key.subject().id());
+                    relation.isAboutComments()
+                            ? "comment"
+                            : relation.subject().name().toLowerCase(Locale.ROOT));
+            ids.put("target", key.subject().localId());
             ids.put("user", key.element());
         }
         return ids;

@@ -97,14 +97,17 @@ class LikesTopologyTest {
         long millis = START.plus(Duration.ofMinutes(minute)).toEpochMilli();
         return new Register(
                 relation.id(),
-                new Subject(relation, subject).qualifiedId(),
+                (relation.subject() == Relation.IdType.POST_AND_COMMENT
+                                ? Subject.ofComment(relation, "p", subject)
+                                : new Subject(relation, subject))
+                        .qualifiedId(),
                 element,
                 weight,
                 0,
                 0,
                 null,
                 null,
-                relation == Relation.LIKE ? Context.ofLike("writer") : Context.NONE,
+                relation == Relation.LIKE ? Context.ofPost("writer") : Context.NONE,
                 millis * 1_000,
                 HybridTimestamp.ofMicros(millis * 1_000) + "@us/us-1/1",
                 subject.hashCode() & 3);
@@ -126,7 +129,7 @@ class LikesTopologyTest {
                 body.rank(),
                 comment.author(),
                 JsonNodeFactory.instance.objectNode().put("text", comment.text()),
-                new Context("p", "writer", "", "", "", ""),
+                new Context("writer", "", "", "", ""),
                 START.toEpochMilli() * 1_000,
                 at.version(),
                 0);
@@ -237,18 +240,18 @@ class LikesTopologyTest {
     }
 
     @Test
-    void replyEventNamesThePostAndTheAuthorsButTheStateDoesNot() {
+    void replyEventNamesTheAuthorsButTheStateDoesNot() {
         Register at = register(Relation.REPLY, "c1", "c2", 1, 1);
         Register reply = new Register(
                 at.relation(),
-                "c1",
+                at.subject(),
                 "c2",
                 1,
                 Comment.CommentStatus.VISIBLE.kind(),
                 1,
                 "bob",
                 JsonNodeFactory.instance.objectNode().put("text", "Hi"),
-                new Context("p", "writer", "ann", "cy", "", ""),
+                new Context("writer", "ann", "cy", "", ""),
                 at.sinceMicros(),
                 at.version(),
                 0);
@@ -375,7 +378,7 @@ class LikesTopologyTest {
         boolean isDeleted = status == Comment.CommentStatus.DELETED;
         return new Register(
                 at.relation(),
-                "c1",
+                at.subject(),
                 id,
                 1,
                 status.kind(),
@@ -395,7 +398,7 @@ class LikesTopologyTest {
 
     @Test
     void retractionReachesThoseWhoWereToldOfTheApproval() {
-        Context context = new Context("p", "writer", "ann", "", "", "");
+        Context context = new Context("writer", "ann", "", "", "");
         send(FeedRecord.Type.CHANGED, reply("c2", Comment.CommentStatus.PENDING, 1, Context.NONE));
         pass(Duration.ofMinutes(1));
         assertThat(readers.values(Topic.NOTIFICATIONS)).isEmpty();

@@ -115,7 +115,7 @@ public final class Json {
                 .addSerializer(Path.class, as(Path::toString))
                 .addSerializer(ClusterId.class, as(ClusterId::toString))
                 .addSerializer(ReplicaId.class, as(ReplicaId::toString))
-                .addSerializer(Subject.class, as(Subject::id))
+                .addSerializer(Subject.class, as(Subject::localId))
                 .addSerializer(VersionVector.class, as(Json::positions))
                 .addDeserializer(Instant.class, new FromStringDeserializer<Instant>(Instant.class) {
                     @Override

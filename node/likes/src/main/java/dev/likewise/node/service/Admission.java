@@ -203,7 +203,7 @@ public final class Admission {
         }
     }
 
-    /** What the filter hook receives for a write. It has a post, a comment, or a relation with its target. */
+    /** What the filter hook receives for a write. It has a post, which may have a comment, or a relation with its target. */
     private record FilterRequest(
             String type,
             @JsonInclude(NON_EMPTY) String post,
@@ -222,8 +222,8 @@ public final class Admission {
         boolean isPost = relation.subject() == Relation.IdType.POST;
         return new FilterRequest(
                 relation.isLike() ? "tap" : relation.recordType().orElse(relation.label()),
-                isPost ? id : "",
-                isPost ? "" : id,
+                key.subject().ownerId(),
+                isPost ? "" : key.subject().localId(),
                 "",
                 "",
                 key.element(),

@@ -219,15 +219,6 @@ public final class RegisterReader {
     }
 
     /**
-     * Returns the key of a top-level comment, which identifies its post, or empty if it has not replicated here yet.
-     */
-    public Optional<RegisterKey> topLevelCommentKey(String id) {
-        return rowsOf(id, Relation.COMMENT, Optional.empty(), 1).stream()
-                .findFirst()
-                .map(ElementRow::key);
-    }
-
-    /**
      * Like {@link #elementsAfter}, but excludes visitors. Their ids are contiguous, so they are skipped with a single
      * seek.
      */

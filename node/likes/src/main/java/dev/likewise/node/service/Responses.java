@@ -142,7 +142,7 @@ public final class Responses {
         } else {
             json.raw(subject.isLikesOfPost() ? POST : COMMENT);
         }
-        return json.string(subject.id());
+        return json.string(subject.localId());
     }
 
     /** Appends {@code "count":…,"display":…,"approx":…}. */

@@ -249,7 +249,7 @@ public final class CommentCases {
         ApiCase unlike =
                 TapCases.withAllHeaders(call("an unlike", "DELETE", "/like")).with("Prefer", "handling=strict");
         Session.Tap reacted =
-                new Session.Tap(Session.hashOf(Subject.likesOfComment(top)), Comment.timeIn(top), true, 1);
+                new Session.Tap(Session.hashOf(Subject.likesOfComment("p1", top)), Comment.timeIn(top), true, 1);
         Consumer<RunningNode> liked = done("u1", "PUT", top + "/like", "");
         return List.of(
                 like.after(written("u2", top)).gives(201),
@@ -417,8 +417,8 @@ public final class CommentCases {
                 .after(written("u2", top))
                 .after(responded("u3", top, reply))
                 .after(running -> {
-                    running.node.put(new RegisterKey(Subject.replies(top), fresh), 1, 1, answer);
-                    running.node.put(new RegisterKey(Subject.likesOfComment(top), "u1"), 1, 0, Body.NONE);
+                    running.node.put(new RegisterKey(Subject.replies("p1", top), fresh), 1, 1, answer);
+                    running.node.put(new RegisterKey(Subject.likesOfComment("p1", top), "u1"), 1, 0, Body.NONE);
                 }));
     }
 

@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** No route or protocol accepts an id that Likewise uses itself. */
@@ -193,9 +192,9 @@ class ReservedIdsTest {
     void likeOfAMissingCommentIsNotExportedAsALikeOfAPost() {
         HybridTimestamp time = HybridTimestamp.ofMicros(1);
         LwwRegister like = CountingRule.tap(LwwRegister.NEVER, 1, time, new Stamp(time, MemoryNode.SELF));
-        RegisterChange change =
-                DumpValues.change("", 0, new RegisterKey(Subject.likesOfComment(COMMENT), "ann"), like, Context.NONE);
+        RegisterChange change = DumpValues.change(
+                "", 0, new RegisterKey(Subject.likesOfComment("p", COMMENT), "ann"), like, Context.NONE);
 
-        assertThat(DumpLine.of(change, comment -> Optional.empty())).isEmpty();
+        assertThat(DumpLine.of(change)).isEmpty();
     }
 }

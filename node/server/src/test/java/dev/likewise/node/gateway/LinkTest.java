@@ -32,6 +32,7 @@ import dev.likewise.replication.proto.Replies;
 import dev.likewise.replication.proto.SubscribeCall;
 import dev.likewise.replication.proto.SubscriptionChange;
 import dev.likewise.replication.proto.WriteCall;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.replication.wire.CellFrames;
 import dev.likewise.testkit.Waits;
 import java.io.ByteArrayOutputStream;
@@ -94,7 +95,7 @@ class LinkTest implements WebSocket.Listener {
 
     private CallReply call(long untilNanos, Call.Builder call) throws Exception {
         Calls calls = Calls.newBuilder()
-                .setProtocol(1)
+                .setProtocol(Build.current("test").maxProtocol())
                 .setUntilNanos(untilNanos)
                 .addCalls(call)
                 .build();

@@ -131,7 +131,7 @@ class JedisTest {
             JedisPubSub listener = new JedisPubSub() {
                 @Override
                 public void onPSubscribe(String pattern, int subscriptions) {
-                    TestCluster.write(cluster.get("us"), new RegisterKey(Subject.likesOfComment("c"), "ann"), true)
+                    TestCluster.write(cluster.get("us"), new RegisterKey(Subject.likesOfComment("p", "c"), "ann"), true)
                             .join();
                     us.sadd("p", "ann");
                 }

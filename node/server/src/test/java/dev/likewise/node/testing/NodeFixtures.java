@@ -99,7 +99,7 @@ public final class NodeFixtures {
         Map.of(
                         new RegisterKey(new Subject(Relation.named("follows", Relation.IdType.USER), "u1"), "u3"),
                                 Body.NONE,
-                        new RegisterKey(new Subject(Relation.REPORT, "c"), "u1"), new CommentReport("rude", 0).body(),
+                        new RegisterKey(Subject.reports("p", "c"), "u1"), new CommentReport("rude", 0).body(),
                         new RegisterKey(new Subject(Relation.ADOPTED_BY, "v"), VisitorTokens.adopterHash("v", "u1")),
                                 Body.NONE)
                 .forEach((key, body) -> running.node.put(key, 1, 0, body));

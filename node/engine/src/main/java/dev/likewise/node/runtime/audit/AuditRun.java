@@ -221,9 +221,9 @@ final class AuditRun {
     private void under(Subject comments, String id) {
         for (Relation relation : Relation.all()) {
             // Replies cannot be nested.
-            if (relation.subject() == Relation.IdType.COMMENT_ID
+            if (relation.subject() == Relation.IdType.POST_AND_COMMENT
                     && !(relation == Relation.REPLY && comments.relation() == Relation.REPLY)) {
-                subject(new Subject(relation, id));
+                subject(Subject.ofComment(relation, comments.ownerId(), id));
             }
         }
     }

@@ -10,7 +10,6 @@ import dev.likewise.node.runtime.engine.Engine;
 import dev.likewise.replication.cells.CellIdentity;
 import dev.likewise.replication.replica.LostWrites.Finding;
 import dev.likewise.replication.replica.LostWrites.LostWrite;
-import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,10 +34,7 @@ import java.util.stream.Stream;
  * @param onSaved is called once a new report is durable
  */
 public record DroppedWrites(
-        DataFiles files,
-        Engine engine,
-        BiFunction<NodeStore, LostWrite, Optional<String>> importLines,
-        Runnable onSaved) {
+        DataFiles files, Engine engine, Function<LostWrite, Optional<String>> importLines, Runnable onSaved) {
     private static final int PAGE = 1_000;
 
     /**
@@ -97,7 +93,7 @@ public record DroppedWrites(
                     return;
                 }
                 times.accept(write.stamp().time().micros());
-                importLines.apply(engine.store(), write).ifPresentOrElse(report::unreplicated, () -> {
+                importLines.apply(write).ifPresentOrElse(report::unreplicated, () -> {
                     other.increment();
                     report.misdirected(write);
                 });

@@ -42,7 +42,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -71,7 +70,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     private final Worker worker;
 
     private final Function<NodeStore, Screen> screens;
-    private final BiFunction<NodeStore, LostWrites.LostWrite, Optional<String>> importLines;
+    private final Function<LostWrites.LostWrite, Optional<String>> importLines;
 
     /** Decides what may be restored from one quarantined store. */
     public interface Screen {
@@ -86,13 +85,13 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     private final Map<String, List<String>> kept = new ConcurrentSkipListMap<>();
 
     /**
-     * @param importLines returns the line of an import file for a write in a quarantined store, if it has one
+     * @param importLines returns the line of an import file for a write, if it has one
      */
     public WriteRecovery(
             DataHome home,
             Engine engine,
             Function<NodeStore, Screen> screens,
-            BiFunction<NodeStore, LostWrites.LostWrite, Optional<String>> importLines,
+            Function<LostWrites.LostWrite, Optional<String>> importLines,
             Supervisor supervisor) {
         this.importLines = importLines;
         this.screens = screens;
@@ -369,7 +368,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 try {
                     left = filter.apply(tap);
                     importLine = left.filter(write -> write.finding() == LostWrites.Finding.UNREPLICATED)
-                            .flatMap(write -> importLines.apply(old, write));
+                            .flatMap(importLines);
                 } catch (IllegalArgumentException | UnreadableRowException e) {
                     // It may belong to an erased user or post, so it must not be restored unchecked.
                     report.unreadable(UnreadableRow.of(tap.key(), "cannot be checked against the erasures"));

@@ -45,7 +45,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class DataDirectory {
     /** The only format that this version writes and reads. */
-    private static final int FORMAT = 7;
+    private static final int FORMAT = 8;
 
     private static final String USE_ANOTHER_DIRECTORY = ", or use another data directory";
     private static final String UNFINISHED = "db.new";
@@ -359,7 +359,12 @@ public final class DataDirectory {
     private void requireFormat(byte[] value) {
         long format = value == null ? 0 : Family.META.decode(Keys.FORMAT, () -> new ByteReader(value).varint());
         if (format != FORMAT) {
-            throw formatMismatch("data format " + format + ", but this version reads only format " + FORMAT);
+            String detail = "data format " + format + ", but this version reads only format " + FORMAT;
+            throw format > FORMAT
+                    ? formatMismatch(detail)
+                    : new StoreRejectedException(dir + " was written by an earlier version (" + detail
+                            + "): start it with that version, run its 'likewise export FILE', and 'likewise import FILE'"
+                            + " into a new cluster of this version with an empty data directory");
         }
     }
 

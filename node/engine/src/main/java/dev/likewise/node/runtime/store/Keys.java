@@ -116,7 +116,7 @@ final class Keys {
     }
 
     private static ByteWriter subject(ByteWriter out, Subject subject) {
-        return relation(out, subject.relation()).id(subject.id()).u8(0);
+        return relation(out, subject.relation()).subjectId(subject).u8(0);
     }
 
     /** {@code elements}: element, relation, inverted time, subject. */
@@ -124,7 +124,7 @@ final class Keys {
         Subject subject = key.subject();
         return elementList(out, key.element(), subject.relation())
                 .u64(~time.packed())
-                .id(subject.id());
+                .subjectId(subject);
     }
 
     /** {@code elements}, for any row. That of a derived entry continues with its register's relation, subject, element. */

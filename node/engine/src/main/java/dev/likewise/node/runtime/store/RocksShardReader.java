@@ -170,14 +170,9 @@ final class RocksShardReader implements ShardReader {
 
     /** An invalid id could be neither the cursor of the next page nor sent to a peer or a consumer. */
     private static RegisterKey checked(RegisterKey key) {
-        checked(key.subject());
+        key.subject().check();
         Ids.check("element", key.element());
         return key;
-    }
-
-    private static Subject checked(Subject subject) {
-        Ids.check("subject", subject.id());
-        return subject;
     }
 
     @Override
@@ -225,7 +220,7 @@ final class RocksShardReader implements ShardReader {
     private Optional<SubjectCounter> scannedCounter(byte[] row, byte[] value) {
         Subject subject;
         try {
-            subject = Family.COUNTERS.decode(row, () -> checked(Keys.counterSubject(row)));
+            subject = Family.COUNTERS.decode(row, () -> Keys.counterSubject(row).check());
         } catch (UnreadableRowException e) {
             skipCounter(Optional.empty(), row, e);
             return Optional.empty();

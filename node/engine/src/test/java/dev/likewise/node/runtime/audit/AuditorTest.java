@@ -335,7 +335,7 @@ class AuditorTest {
     void auditOfAPostCoversItsCommentsAndTheirDependents() {
         List<RegisterKey> keys = List.of(
                 new RegisterKey(Subject.comments("p1"), "c1"),
-                new RegisterKey(Subject.replies("c1"), "r1"),
+                new RegisterKey(Subject.replies("p1", "c1"), "r1"),
                 new RegisterKey(Subject.comments("p2"), "c2"));
         for (RegisterKey key : keys) {
             node.write(key, new Comment(CommentStatus.VISIBLE, "ann", "hello").add(HybridTimestamp.ofMicros(7)));
@@ -343,7 +343,7 @@ class AuditorTest {
                     .counterEntry(key.subject(), SELF.forKind(CommentStatus.VISIBLE.kind()), new CounterEntry(5, 0))
                     .commit();
         }
-        RegisterKey like = new RegisterKey(Subject.likesOfComment("r1"), "bob");
+        RegisterKey like = new RegisterKey(Subject.likesOfComment("p1", "r1"), "bob");
         node.draft(like)
                 .counterEntry(like.subject(), SELF, new CounterEntry(1, 0))
                 .commit();

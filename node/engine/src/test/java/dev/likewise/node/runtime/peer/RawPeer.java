@@ -3,6 +3,7 @@ package dev.likewise.node.runtime.peer;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.HelloFrame;
 import dev.likewise.replication.proto.ReportFrame;
+import dev.likewise.replication.wire.Build;
 import dev.likewise.testkit.Waits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -29,7 +30,7 @@ final class RawPeer implements AutoCloseable {
     RawPeer hello(String replica) throws IOException {
         write(Frame.newBuilder()
                 .setHello(HelloFrame.newBuilder()
-                        .setProtocol(1)
+                        .setProtocol(Build.current("test").maxProtocol())
                         .setCluster(TestNode.HASTY.cluster())
                         .setShards(TestNode.PLACEMENT.shards())
                         .setSpread(TestNode.PLACEMENT.spread())

@@ -94,14 +94,14 @@ class DataDirectoryTest {
     }
 
     @Test
-    void otherFormatIsRejected() throws IOException {
+    void earlierFormatIsRejected() throws IOException {
         StoreFiles.create(dir).close();
         StoreFormats.set(dir, 1);
         rejected(
                 () -> StoreFiles.open(dir),
-                "another version",
-                "format 1, but this version reads only format 7",
-                "run the version");
+                "an earlier version",
+                "format 1, but this version reads only format 8",
+                "likewise export FILE");
     }
 
     @Test

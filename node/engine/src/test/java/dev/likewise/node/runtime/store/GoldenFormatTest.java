@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every form of key and value against bytes that must stay readable: {@code store/format-7.txt}. */
+/** Every form of key and value against bytes that must stay readable: {@code store/format-8.txt}. */
 class GoldenFormatTest {
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_767_225_600_000_000L);
     private static final RegisterKey KEY = new RegisterKey(new Subject(Relation.of(1), "post"), "usér");
@@ -144,6 +144,7 @@ class GoldenFormatTest {
                         out(),
                         ElementRow.of(new RegisterKey(Subject.comments("post"), "c"), DerivedEntry.queued("c"))));
         forms.put("key counters", Keys.subject(out(), 258, KEY.subject()));
+        forms.put("key counters, of a comment", Keys.subject(out(), 258, Subject.replies("post", "c")));
         forms.put("key log", Keys.log(out(), 258, 2, 300));
         forms.put("key tombstones", Keys.tombstone(out(), 258, 2, 300, KEY));
         forms.put("key idempotency_records", Keys.idempotencyRecord(out(), 20_000, "ü", IDEMPOTENCY_RECORD.key()));
@@ -227,7 +228,7 @@ class GoldenFormatTest {
 
     private static Map<String, byte[]> golden() {
         Map<String, byte[]> forms = new LinkedHashMap<>();
-        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-7.txt")) {
+        try (InputStream file = GoldenFormatTest.class.getResourceAsStream("/store/format-8.txt")) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))

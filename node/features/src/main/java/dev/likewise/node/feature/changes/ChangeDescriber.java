@@ -6,30 +6,32 @@ import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
-import dev.likewise.node.api.CommentIndex;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.feature.comments.Discussion;
+import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.transfer.DumpValues;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SharedServices;
-import dev.likewise.replication.store.UnreadableRowException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Turns the registers of one page into changes, and looks up the posts and authors that they refer to. Not thread-safe;
+ * Turns the registers of one page into changes, and looks up the authors that they refer to. Not thread-safe;
  * blocks on disk reads.
  */
 final class ChangeDescriber {
     private final SharedServices shared;
     private final RegisterReader reader;
-    private final CommentIndex comments;
+
     private final Map<String, String> postAuthors = new HashMap<>();
-    private final Map<String, Context> likedComments = new HashMap<>();
+    private final Map<Subject, Context> likedComments = new HashMap<>();
 
     ChangeDescriber(SharedServices shared) {
         this.shared = shared;
         this.reader = shared.reader();
-        this.comments = new CommentIndex(reader::rowsOf);
     }
 
     RegisterChange describe(String id, int shard, RegisterKey key, LwwRegister register) {
@@ -46,38 +48,31 @@ final class ChangeDescriber {
         if (!register.present() || (relation != Relation.REPLY && relation != Relation.COMMENT_LIKE)) {
             return Optional.empty();
         }
-        String comment = key.subject().id();
-        return comments.postsOf(comment).findAny().isEmpty()
-                ? Optional.of(comment)
-                : replyTo(register).filter(reply -> !comments.contains(reply));
+        String post = key.subject().ownerId();
+        return Stream.concat(Stream.of(key.subject().localId()), replyTo(register).stream())
+                .filter(id -> comment(post, id).isEmpty())
+                .findFirst();
     }
 
     private Context context(RegisterKey key, LwwRegister register) {
         Relation relation = key.subject().relation();
-        String id = key.subject().id();
-        if (relation == Relation.LIKE) {
-            return Context.ofLike(authorOfPost(id));
-        }
-        if (relation == Relation.COMMENT) {
-            return new Context(id, authorOfPost(id), "", "", "", "");
+        String post = key.subject().ownerId();
+        String id = key.subject().localId();
+        if (relation == Relation.LIKE || relation == Relation.COMMENT) {
+            return Context.ofPost(authorOfPost(post));
         }
         if (relation == Relation.REPLY) {
-            String post = postOf(id);
-            String replyToAuthor = replyTo(register).map(this::authorOfComment).orElse("");
-            Optional<Comment> parent = comment(id);
+            Optional<Comment> parent = comment(post, id);
             return new Context(
-                    post,
                     authorOfPost(post),
                     parent.map(Comment::author).orElse(""),
-                    replyToAuthor,
+                    replyTo(register).map(reply -> authorOfComment(post, reply)).orElse(""),
                     "",
                     parent.map(found -> found.status().label()).orElse(""));
         }
         if (relation == Relation.COMMENT_LIKE) {
-            return likedComments.computeIfAbsent(id, comment -> {
-                String post = postOf(comment);
-                return new Context(post, authorOfPost(post), "", "", authorOfComment(comment), "");
-            });
+            return likedComments.computeIfAbsent(
+                    key.subject(), likes -> new Context(authorOfPost(post), "", "", authorOfComment(post, id), ""));
         }
         return Context.NONE;
     }
@@ -86,28 +81,15 @@ final class ChangeDescriber {
         return Comment.undeleted(reply).map(Comment::replyTo).filter(id -> !id.isEmpty());
     }
 
-    private String postOf(String comment) {
-        return comments.postsOf(comment).findFirst().orElse("");
-    }
-
     private String authorOfPost(String post) {
-        return post.isEmpty()
-                ? ""
-                : postAuthors.computeIfAbsent(
-                        post, absent -> reader.author(post).orElse(""));
+        return postAuthors.computeIfAbsent(post, absent -> reader.author(post).orElse(""));
     }
 
-    private String authorOfComment(String id) {
-        return comment(id).map(Comment::author).orElse("");
+    private String authorOfComment(String post, String id) {
+        return comment(post, id).map(Comment::author).orElse("");
     }
 
-    private Optional<Comment> comment(String id) {
-        try {
-            return comments.locationOf(id)
-                    .map(subject -> new RegisterKey(subject, id))
-                    .flatMap(key -> reader.decodeComment(key, reader.register(key)));
-        } catch (UnreadableRowException reported) {
-            return Optional.empty();
-        }
+    private Optional<Comment> comment(String post, String id) {
+        return new Discussion(reader, post, null, Session.EMPTY).find(id).map(CommentRow::comment);
     }
 }

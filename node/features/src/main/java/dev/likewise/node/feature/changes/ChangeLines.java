@@ -8,6 +8,7 @@ import dev.likewise.crdt.RegisterChange.Content;
 import dev.likewise.crdt.RegisterChange.Context;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -60,7 +61,11 @@ public final class ChangeLines {
             if (relation.recordType().isPresent()) {
                 json.writeStringField("record_type", relation.recordType().get());
             }
-            json.writeStringField("subject", change.key().subject().id());
+            Subject subject = change.key().subject();
+            if (subject.isOfComment() || relation.isAboutComments()) {
+                json.writeStringField("post", subject.ownerId());
+            }
+            json.writeStringField("subject", subject.localId());
             json.writeStringField("element", change.key().element());
         }
         json.writeBooleanField(isLike ? "liked" : relation.isNamed() ? "active" : "present", change.present());
@@ -78,7 +83,7 @@ public final class ChangeLines {
             json.writeRawValue(content.value());
         }
         Context context = change.context();
-        writeIfNotEmpty(json, "post", context.post());
+
         writeIfNotEmpty(json, "post_author", context.postAuthor());
         writeIfNotEmpty(json, "parent_author", context.parentAuthor());
         writeIfNotEmpty(json, "reply_to_author", context.replyToAuthor());

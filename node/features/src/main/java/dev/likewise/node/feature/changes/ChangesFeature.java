@@ -245,7 +245,7 @@ public final class ChangesFeature implements Feature {
 
     /**
      * Shards replicate independently, so a reply or a like can arrive before its comment. Its line would then name no
-     * post and no author, and is not repeated. The page therefore waits while the comment may still be on its way.
+     * author, and is not repeated. The page therefore waits while the comment may still be on its way.
      */
     private boolean awaitsComments(ClusterReader.ChangeBatch page, ChangeDescriber describer) {
         HybridTimestamp completeUpTo = view.freshness().asOfTimestamp();

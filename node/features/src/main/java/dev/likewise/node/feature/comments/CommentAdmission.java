@@ -156,7 +156,7 @@ final class CommentAdmission {
                 "comment",
                 draft.post(),
                 draft.key().element(),
-                subject.relation() == Relation.REPLY ? subject.id() : "",
+                subject.relation() == Relation.REPLY ? subject.localId() : "",
                 user,
                 draft.text(),
                 Comment.versionOf(draft.text()),

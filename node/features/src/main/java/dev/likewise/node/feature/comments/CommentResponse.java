@@ -6,6 +6,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
@@ -51,7 +52,7 @@ record CommentResponse(
     static CommentResponse of(Discussion discussion, CommentRow row, String version) {
         Comment comment = row.comment();
         Optional<Comment> content = comment.author().isEmpty() ? Optional.empty() : Optional.of(comment);
-        Subject likes = Subject.likesOfComment(row.id());
+        Subject likes = row.subjectIn(Relation.COMMENT_LIKE);
         Optional<SessionOverlay> like = content.map(shown -> discussion.ownLike(likes));
         return new CommentResponse(
                 row.id(),
@@ -70,7 +71,7 @@ record CommentResponse(
                 discussion.isWrittenByViewer(row) ? discussion.appealState(row) : Optional.empty(),
                 like.flatMap(own -> discussion.likeCount(likes, own)),
                 discussion.viewer() == null ? Optional.empty() : like.map(SessionOverlay::liked),
-                row.isReply() ? 0 : discussion.count(Subject.replies(row.id())),
+                row.isReply() ? 0 : discussion.count(row.subjectIn(Relation.REPLY)),
                 row.status() == CommentStatus.VISIBLE && discussion.pins().contains(row.id()));
     }
 

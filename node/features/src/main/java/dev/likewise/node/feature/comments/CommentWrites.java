@@ -5,6 +5,7 @@ import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
@@ -28,7 +29,8 @@ public record CommentWrites(Discussion discussion) {
     /** Returns the key of a new comment. A reply to a reply joins the thread of its parent. */
     public RegisterKey keyOf(String id, Optional<CommentRow> parent) {
         return new RegisterKey(
-                parent.map(row -> Subject.replies(row.threadId())).orElseGet(() -> Subject.comments(discussion.post())),
+                parent.map(row -> Subject.replies(discussion.post(), row.threadId()))
+                        .orElseGet(() -> Subject.comments(discussion.post())),
                 id);
     }
 
@@ -51,7 +53,10 @@ public record CommentWrites(Discussion discussion) {
 
     /** Returns the versions of the reported texts that a review of a comment shows. */
     public List<String> reportedVersions(CommentRow row) {
-        return discussion.reader().elementsAfter(Subject.reportedTexts(row.id()), "", REPORTED_TEXTS_REVIEWED).stream()
+        return discussion
+                .reader()
+                .elementsAfter(row.subjectIn(Relation.REPORTED_TEXT), "", REPORTED_TEXTS_REVIEWED)
+                .stream()
                 .map(copy -> copy.element())
                 .toList();
     }
@@ -80,7 +85,7 @@ public record CommentWrites(Discussion discussion) {
         }
         if (status != CommentStatus.PENDING) {
             reviewed.stream()
-                    .map(version -> new RegisterKey(Subject.reportedTexts(row.id()), version))
+                    .map(version -> new RegisterKey(row.subjectIn(Relation.REPORTED_TEXT), version))
                     .filter(copy -> reader.register(copy).present())
                     .forEach(copy -> writes.add(RegisterUpdate.set(copy, false)));
         }
@@ -104,14 +109,14 @@ public record CommentWrites(Discussion discussion) {
         if (!hasReported(row)) {
             ReportedText copy = new ReportedText(comment.author(), comment.text());
             // An existing copy is written again, because another region may have removed it with an earlier verdict.
-            writes.add(RegisterUpdate.put(copy.key(row.id()), copy.body()));
+            writes.add(RegisterUpdate.put(copy.key(discussion.post(), row.id()), copy.body()));
         }
         writes.add(RegisterUpdate.put(reportKey(row), new CommentReport(reason, comment.editedMillis()).body()));
         return writes;
     }
 
     private RegisterKey reportKey(CommentRow row) {
-        return new RegisterKey(Subject.reports(row.id()), discussion.viewer());
+        return new RegisterKey(row.subjectIn(Relation.REPORT), discussion.viewer());
     }
 
     /** Pins a comment, after removing the pins of comments that are hidden, deleted or by a blocked user. */

@@ -84,7 +84,12 @@ public final class Discussion {
 
         /** Returns the id of the top-level comment of this row's thread. */
         String threadId() {
-            return isReply() ? key.subject().id() : id();
+            return isReply() ? key.subject().localId() : id();
+        }
+
+        /** Returns the subject that this comment has in a relation, such as its likes. */
+        public Subject subjectIn(Relation relation) {
+            return Subject.ofComment(relation, key.subject().ownerId(), id());
         }
     }
 
@@ -134,7 +139,7 @@ public final class Discussion {
      * here yet.
      */
     static Optional<Discussion> containing(RegisterReader reader, String id) {
-        return new CommentIndex(reader::rowsOf)
+        return new CommentIndex(reader.reads())
                 .postsOf(id)
                 .findFirst()
                 .map(post -> new Discussion(reader, post, null, Session.EMPTY));
@@ -253,7 +258,7 @@ public final class Discussion {
      */
     boolean isViewerBlocked(RegisterKey key, String replyTo) {
         Optional<CommentRow> thread = key.subject().relation() == Relation.REPLY
-                ? findTopLevel(key.subject().id())
+                ? findTopLevel(key.subject().localId())
                 : Optional.empty();
         Optional<CommentRow> parent = replyIn(key.subject(), replyTo);
         Optional<String> answered = parent.filter(reply -> Stream.concat(
@@ -293,9 +298,9 @@ public final class Discussion {
     /** Returns a comment or reply under this post, regardless of visibility. */
     public Optional<CommentRow> find(String id) {
         return findTopLevel(id)
-                .or(() -> new CommentIndex(reader::rowsOf)
-                        .replyKeys(id)
-                        .filter(key -> findTopLevel(key.subject().id()).isPresent())
+                .or(() -> new CommentIndex(reader.reads())
+                        .replyKeys(post, id)
+                        .filter(key -> findTopLevel(key.subject().localId()).isPresent())
                         .findFirst()
                         .flatMap(this::at));
     }
@@ -356,7 +361,7 @@ public final class Discussion {
         return row.comment().author().isEmpty()
                 ? Optional.empty()
                 : CommentReport.in(reader.register(new RegisterKey(
-                                Subject.reports(row.id()), row.comment().author()))
+                                row.subjectIn(Relation.REPORT), row.comment().author()))
                         .body());
     }
 
@@ -368,8 +373,8 @@ public final class Discussion {
         if (appealOf(row).isEmpty()) {
             return Optional.of(AppealState.AVAILABLE);
         }
-        boolean isQueued =
-                !reader.elementsAfter(Subject.reportedTexts(row.id()), "", 1).isEmpty();
+        boolean isQueued = !reader.elementsAfter(row.subjectIn(Relation.REPORTED_TEXT), "", 1)
+                .isEmpty();
         return Optional.of(isQueued ? AppealState.PENDING : AppealState.REJECTED);
     }
 
@@ -383,7 +388,7 @@ public final class Discussion {
             case VISIBLE -> !isHiddenByBlock(row);
             case PENDING, FILTERED, BLOCKED -> isWrittenByViewer(row);
             case RESTRICTED -> isWrittenByViewer(row) || (isViewerPostAuthor() && !isHiddenByBlock(row));
-            case DELETED -> !row.isReply() && policy().leavesMarkers() && count(Subject.replies(row.id())) > 0;
+            case DELETED -> !row.isReply() && policy().leavesMarkers() && count(row.subjectIn(Relation.REPLY)) > 0;
         };
     }
 

@@ -160,7 +160,8 @@ final class PageRoutes {
         services.respondFromDisk(responder, () -> {
             Freshness freshness = services.view().freshness();
             discussion.require(id, discussion::canSee);
-            return chronologicalPage(discussion, Subject.replies(id), list, false, from, limit, freshness);
+            return chronologicalPage(
+                    discussion, Subject.replies(discussion.post(), id), list, false, from, limit, freshness);
         });
     }
 

@@ -96,8 +96,8 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
             .executor(Runnable::run)
             .build();
 
-    /** The ids of the comments whose status, likes or replies have changed. */
-    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+    /** The keys of the comments whose status, likes or replies have changed. */
+    private final Set<RegisterKey> changed = ConcurrentHashMap.newKeySet();
 
     /** The rankings with an unfinished scan. */
     private final Set<Ranking> scanning = ConcurrentHashMap.newKeySet();
@@ -144,8 +144,8 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         return score(
                 row,
                 authorReplied,
-                reads.counterEntries(Subject.replies(row.id())),
-                reads.counterEntries(Subject.likesOfComment(row.id())));
+                reads.counterEntries(row.subjectIn(Relation.REPLY)),
+                reads.counterEntries(row.subjectIn(Relation.COMMENT_LIKE)));
     }
 
     private static Entry score(CommentRow row, boolean repliedByAuthor, PnVector replies, PnVector likes) {
@@ -163,8 +163,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         return CommentIds.millis(id) / DOUBLING_MILLIS;
     }
 
-    private boolean hasReplied(String user, String id) {
-        Subject replies = Subject.replies(id);
+    private boolean hasReplied(String user, Subject replies) {
         return reads.elementsAfter(replies, "", REPLIES_SEARCHED).stream()
                 .flatMap(stored -> CommentRow.of(reader, replies, stored).stream())
                 .map(CommentRow::comment)
@@ -174,9 +173,8 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
 
     @Override
     public void changed(RegisterKey key, boolean present) {
-        if (key.subject().relation() == Relation.COMMENT
-                && posts.policy().getIfPresentQuietly(key.subject().id()) != null) {
-            markChanged(key.element());
+        if (key.subject().relation() == Relation.COMMENT) {
+            markChanged(key);
         } else if (key.subject().relation() == Relation.AUTHOR) {
             posts.invalidate(key.subject().id());
         }
@@ -185,13 +183,14 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     @Override
     public void changed(Subject subject) {
         if (subject.relation() == Relation.REPLY || subject.relation() == Relation.COMMENT_LIKE) {
-            markChanged(subject.id());
+            markChanged(new RegisterKey(Subject.comments(subject.ownerId()), subject.localId()));
         }
     }
 
-    private void markChanged(String id) {
-        if (!id.isEmpty() && changed.size() < CHANGED_MAX && posts.estimatedSize() > 0) {
-            changed.add(id);
+    private void markChanged(RegisterKey comment) {
+        if (changed.size() < CHANGED_MAX
+                && posts.policy().getIfPresentQuietly(comment.subject().id()) != null) {
+            changed.add(comment);
         }
     }
 
@@ -216,10 +215,9 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     /** Rescores the changed comments and continues the scans. Blocks. */
     void refresh() {
         Map<String, List<CommentRow>> rows = new HashMap<>();
-        for (String id : List.copyOf(changed)) {
-            changed.remove(id);
-            reader.topLevelCommentKey(id)
-                    .flatMap(key -> CommentRow.at(reader, key))
+        for (RegisterKey key : List.copyOf(changed)) {
+            changed.remove(key);
+            CommentRow.at(reader, key)
                     .ifPresent(row -> rows.computeIfAbsent(row.key().subject().id(), post -> new ArrayList<>())
                             .add(row));
         }
@@ -336,12 +334,13 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
             if (row.status() != CommentStatus.VISIBLE && row.status() != CommentStatus.DELETED) {
                 return Optional.empty();
             }
-            PnVector replies = reads.storedEntries(Subject.replies(row.id()));
+            PnVector replies = reads.storedEntries(row.subjectIn(Relation.REPLY));
             boolean replied = replies.count(CommentStatus.VISIBLE.kind()) > 0;
-            boolean repliedByAuthor = replied && author.isPresent() && hasReplied(author.get(), row.id());
+            boolean repliedByAuthor =
+                    replied && author.isPresent() && hasReplied(author.get(), row.subjectIn(Relation.REPLY));
             if (row.status() == CommentStatus.VISIBLE) {
-                return Optional.of(
-                        score(row, repliedByAuthor, replies, reads.storedEntries(Subject.likesOfComment(row.id()))));
+                return Optional.of(score(
+                        row, repliedByAuthor, replies, reads.storedEntries(row.subjectIn(Relation.COMMENT_LIKE))));
             }
             return replied ? Optional.of(score(row, repliedByAuthor, replies, PnVector.EMPTY)) : Optional.empty();
         }

@@ -6,11 +6,16 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.store.ElementRow;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
@@ -52,19 +57,22 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
                 after.map(last -> ElementRow.of(new RegisterKey(new Subject(index, last.id), element), last.time));
         List<ElementRow> entries = reader.rowsOf(element, index, start, Discussion.SCANNED_ROWS_MAX);
         // A comment has an entry for each of its texts, and those of the previous call's last comment are read again.
-        List<Position> positions = entries.stream()
-                .map(entry -> new Position(entry.time(), entry.subject().id()))
-                .filter(position -> !after.equals(Optional.of(position)))
-                .distinct()
-                .toList();
+        Map<Position, Set<String>> posts = new LinkedHashMap<>();
+        for (ElementRow entry : entries) {
+            posts.computeIfAbsent(new Position(entry.time(), entry.subject().id()), first -> new TreeSet<>())
+                    .add(entry.key().subject().ownerId());
+        }
+        after.ifPresent(posts::remove);
+        List<Position> positions = List.copyOf(posts.keySet());
         boolean wanted = true;
         int scanned = 0;
         while (wanted && scanned < positions.size()) {
-            String id = positions.get(scanned++).id;
-            Optional<Discussion> discussion = Discussion.containing(reader, id);
-            Optional<CommentRow> row =
-                    discussion.flatMap(found -> found.find(id)).filter(this::isListed);
-            wanted = row.isEmpty() || visitor.test(discussion.get(), row.get());
+            Position position = positions.get(scanned++);
+            for (String post : posts.get(position)) {
+                Discussion discussion = new Discussion(reader, post, null, Session.EMPTY);
+                Optional<CommentRow> row = discussion.find(position.id).filter(this::isListed);
+                wanted &= row.isEmpty() || visitor.test(discussion, row.get());
+            }
         }
         boolean more = scanned < positions.size() || entries.size() == Discussion.SCANNED_ROWS_MAX;
         return more && scanned > 0 ? Optional.of(positions.get(scanned - 1)) : Optional.empty();
@@ -78,8 +86,9 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
         if (index != Relation.QUEUE) {
             return row.status() != CommentStatus.DELETED;
         }
-        Subject open =
-                row.status() == CommentStatus.DELETED ? Subject.reportedTexts(row.id()) : Subject.reports(row.id());
+        Subject open = row.status() == CommentStatus.DELETED
+                ? row.subjectIn(Relation.REPORTED_TEXT)
+                : row.subjectIn(Relation.REPORT);
         return row.comment().awaitsVerdict()
                 || !reader.elementsAfter(open, "", 1).isEmpty();
     }

@@ -10,8 +10,8 @@ import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReportedText;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.feature.comments.Discussion.AppealState;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.comments.ReviewList.Position;
@@ -124,12 +124,11 @@ final class ReviewRoutes {
 
     /** A deleted comment is shown with the author and the text that were reported, until its reports are closed. */
     private ReviewedComment withReports(Discussion discussion, CommentRow stored) {
-        List<ReportedText> copies =
-                reader
-                        .elementsAfter(Subject.reportedTexts(stored.id()), "", CommentWrites.REPORTED_TEXTS_REVIEWED)
-                        .stream()
-                        .flatMap(copy -> ReportedText.in(copy.register().body()).stream())
-                        .toList();
+        List<ReportedText> copies = reader
+                .elementsAfter(stored.subjectIn(Relation.REPORTED_TEXT), "", CommentWrites.REPORTED_TEXTS_REVIEWED)
+                .stream()
+                .flatMap(copy -> ReportedText.in(copy.register().body()).stream())
+                .toList();
         CommentRow row = stored.status() == CommentStatus.DELETED && !copies.isEmpty()
                 ? new CommentRow(
                         stored.key(),
@@ -139,7 +138,7 @@ final class ReviewRoutes {
                                 copies.get(0).text()))
                 : stored;
         String author = row.comment().author();
-        List<String> reasons = reader.elementsAfter(Subject.reports(row.id()), "", REASONS_READ).stream()
+        List<String> reasons = reader.elementsAfter(row.subjectIn(Relation.REPORT), "", REASONS_READ).stream()
                 .filter(report -> !report.element().equals(author))
                 .flatMap(report -> CommentReport.in(report.register().body()).stream())
                 .map(CommentReport::reason)
@@ -160,7 +159,9 @@ final class ReviewRoutes {
                                 copies.stream()
                                         .map(copy -> Comment.versionOf(copy.text()))
                                         .toList())),
-                Math.max(0, reader.counterEntries(Subject.reports(row.id())).count() - (appeal.isPresent() ? 1 : 0)),
+                Math.max(
+                        0,
+                        reader.counterEntries(row.subjectIn(Relation.REPORT)).count() - (appeal.isPresent() ? 1 : 0)),
                 reasons,
                 earlierTexts,
                 appeal.filter(any -> discussion.appealState(row).equals(Optional.of(AppealState.PENDING)))

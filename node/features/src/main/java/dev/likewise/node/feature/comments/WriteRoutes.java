@@ -10,7 +10,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
-import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.ServiceException;
@@ -260,13 +259,11 @@ public final class WriteRoutes {
 
     /** Responds to a retry with the comment that has this id. Returns false if there is none. */
     private boolean respondIfPresent(NewComment newComment, String id, Responder responder) {
-        if (!new CommentIndex(shared.reader()::rowsOf).contains(id)) {
-            return false;
-        }
-        CommentRow first = newComment.discussion().find(id).orElseThrow(WriteRoutes::idTaken);
+        Optional<CommentRow> first = newComment.discussion().find(id);
         // The first attempt may not be durable yet. This no-op write completes once it is.
-        write(newComment, RegisterUpdate.change(first.key(), (old, stamp) -> Optional.empty()), responder);
-        return true;
+        first.ifPresent(row ->
+                write(newComment, RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()), responder));
+        return first.isPresent();
     }
 
     private void add(
@@ -393,7 +390,8 @@ public final class WriteRoutes {
                 shared, request, services.credentials().requireUser(request));
         String id = CommentRequests.id(request);
         boolean like = request.method().equals(HttpMethod.PUT);
-        Runnable tap = new TapRoute(shared, like).prepare(request, responder, Subject.likesOfComment(id));
+        Runnable tap =
+                new TapRoute(shared, like).prepare(request, responder, Subject.likesOfComment(discussion.post(), id));
         if (!like) {
             tap.run();
             return;

@@ -15,33 +15,26 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
-import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Finds everything that this node stores about some users or posts, and emits the writes that remove it. The writes may
  * be applied in any order. Not thread-safe; blocks on disk reads.
- *
- * <p>A post's comments are <i>paths</i> to other registers, such as their replies and likes. A path is removed only when
- * it leads to nothing, so that another node can always take over.
  */
 final class DataRemover {
     private static final List<Relation> OF_POST = erasedByKey(Relation::subject, IdType.POST);
     private static final List<Relation> OF_USER = erasedByKey(Relation::subject, IdType.USER);
     private static final List<Relation> WITH_USER = erasedByKey(Relation::element, IdType.USER);
-    private static final List<Relation> OF_COMMENT = erasedByKey(Relation::subject, IdType.COMMENT_ID);
-    private static final List<Relation> WITH_COMMENT = erasedByKey(Relation::element, IdType.COMMENT_ID);
+    private static final List<Relation> OF_COMMENT = erasedByKey(Relation::subject, IdType.POST_AND_COMMENT);
 
     /** The result of one pass for one id. */
     enum Remainder {
         /** The pass has changed a comment or something attached to one, which other members may still be copying. */
         COPIES,
-        /** Only paths remain. */
-        PATHS,
+
         NOTHING
     }
 
@@ -49,15 +42,11 @@ final class DataRemover {
     private final HybridTimestamp now;
     private final Consumer<PendingWrite> writes;
 
-    private long removals;
-
     /** Read on first use, because most passes have nothing to erase. */
     private List<Relation> named;
 
-    // The state of the current call of removeData.
-    private boolean removesPaths;
+    /** The state of the current call of {@link #removeData}. */
     private boolean foundCopies;
-    private boolean keptPaths;
 
     /** @param now the timestamp of the writes */
     DataRemover(RegisterScan store, HybridTimestamp now, Consumer<PendingWrite> writes) {
@@ -66,7 +55,7 @@ final class DataRemover {
         this.writes = writes;
     }
 
-    /** Returns the relations that need no special treatment and have this type of id in a part of their key. */
+    /** Returns the stored relations that have this type of id in a part of their key. */
     private static List<Relation> erasedByKey(Function<Relation, IdType> part, IdType type) {
         return Relation.all().stream()
                 .filter(relation -> part.apply(relation) == type)
@@ -75,22 +64,16 @@ final class DataRemover {
                 .toList();
     }
 
-    /**
-     * Makes one pass over the data of a user or post.
-     *
-     * @param paths whether to remove the paths that lead to nothing, which is safe once all members agree on that
-     */
-    Remainder removeData(Erasure erasure, boolean paths) {
-        removesPaths = paths;
+    /** Makes one pass over the data of a user or post. */
+    Remainder removeData(Erasure erasure) {
         foundCopies = false;
-        keptPaths = false;
         removeNamed(erasure);
         if (erasure.kind() == Erasure.Kind.USER) {
             removeUser(erasure.id());
         } else {
             removePost(erasure.id());
         }
-        return foundCopies ? Remainder.COPIES : keptPaths ? Remainder.PATHS : Remainder.NOTHING;
+        return foundCopies ? Remainder.COPIES : Remainder.NOTHING;
     }
 
     private void removeNamed(Erasure erasure) {
@@ -118,47 +101,33 @@ final class DataRemover {
     private void removeText(RegisterKey key, String user) {
         if (store.mayHaveTextOf(key, user)) {
             foundCopies = true;
-            removeDependents(DerivedEntry.commentOf(key), relation -> relation.erasure() == ErasureRule.WITH_TEXT);
+            removeWithText(key.subject().ownerId(), DerivedEntry.commentOf(key));
             if (key.subject().relation().holdsComments()) {
                 delete(key);
             }
         }
     }
 
-    /** Removes what names a comment in the selected relations, such as its reports. Returns whether there was any. */
-    private boolean removeDependents(String id, Predicate<Relation> selected) {
-        long before = removals;
-        OF_COMMENT.stream()
-                .filter(selected)
-                .forEach(relation -> store.forEachKey(new Subject(relation, id), this::remove));
-        WITH_COMMENT.stream().filter(selected).forEach(relation -> store.forEachRow(id, relation, this::remove));
-        return removals > before;
+    private void removeWithText(String post, String comment) {
+        for (Relation relation : Relation.all()) {
+            if (relation.erasure() != ErasureRule.WITH_TEXT) {
+                continue;
+            }
+            if (relation.subject() == IdType.POST_AND_COMMENT) {
+                store.forEachKey(Subject.ofComment(relation, post, comment), this::remove);
+            } else {
+                remove(new RegisterKey(new Subject(relation, post), comment));
+            }
+        }
     }
 
     private void removePost(String post) {
-        OF_POST.forEach(relation -> store.forEachKey(new Subject(relation, post), this::remove));
-        Subject top = Subject.comments(post);
-        store.forEachElement(top, comment -> {
-            Subject thread = Subject.replies(comment.element());
-            long replies = store.forEachElement(thread, reply -> removeComment(thread, reply, false));
-            removeComment(top, comment, replies > 0);
-        });
-    }
-
-    /** Deletes a comment of an erased post, and removes its register once nothing else refers to it. */
-    private void removeComment(Subject subject, PresentElement comment, boolean hasReplies) {
-        RegisterKey key = new RegisterKey(subject, comment.element());
-        boolean found = removeDependents(key.element(), relation -> true);
-        if (Comment.undeleted(comment.register()).isPresent()) {
-            delete(key);
-            found = true;
-        }
-        foundCopies |= found;
-        if (removesPaths && !found && !hasReplies) {
+        Consumer<RegisterKey> removal = key -> {
+            foundCopies |= key.subject().relation().isAboutComments();
             remove(key);
-        } else {
-            keptPaths = true;
-        }
+        };
+        OF_POST.forEach(relation -> store.forEachKey(new Subject(relation, post), removal));
+        OF_COMMENT.forEach(relation -> store.forEachKeyUnder(post, relation, removal));
     }
 
     /** An unreadable comment is overwritten too, because it may be intact on other nodes. */
@@ -175,7 +144,6 @@ final class DataRemover {
         // An unreadable register is overwritten too: its key has the ids, and it may be present on other nodes.
         if (current.map(LwwRegister::present).orElse(true)) {
             write(key, current, 0);
-            removals++;
         }
     }
 
@@ -193,8 +161,10 @@ final class DataRemover {
                         CountingRule.lastTime(current.orElse(LwwRegister.NEVER)), timeInId(key))
                 .next();
         boolean early = key.subject().relation() == Relation.REPORTED_TEXT && current.isPresent();
+        // Only the highest rank wins over a concurrent verdict.
+        Body body = key.subject().relation().holdsComments() ? Body.ERASED : Body.NONE;
         writes.accept(PendingWrite.of(
-                new BackdatedWrite(key, weight, early ? earliest : HybridTimestamp.max(now, earliest))));
+                new BackdatedWrite(key, weight, early ? earliest : HybridTimestamp.max(now, earliest), 0, body)));
     }
 
     /**

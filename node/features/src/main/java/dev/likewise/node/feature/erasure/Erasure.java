@@ -79,12 +79,12 @@ public record Erasure(Kind kind, String id) {
 
     /** Returns the user or post that a subject names, if any. */
     public static List<Erasure> namedBy(Subject subject) {
-        return named(subject.relation().subject(), subject.id());
+        return named(subject.relation().subject(), subject.ownerId());
     }
 
     private static List<Erasure> named(Relation.IdType type, String id) {
         return switch (type) {
-            case POST -> List.of(new Erasure(Kind.POST, id));
+            case POST, POST_AND_COMMENT -> List.of(new Erasure(Kind.POST, id));
             case USER -> List.of(new Erasure(Kind.USER, id));
             case COMMENT_ID, SINGLETON, OPAQUE -> List.of();
         };

@@ -4,10 +4,8 @@ import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.runtime.disk.WriteRecovery;
 import dev.likewise.replication.replica.LostWrites;
@@ -21,7 +19,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Filters erased users and posts out of the writes that are recovered from a quarantined store, and repeats the
@@ -109,7 +106,7 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
         // Use a comment's creation time, so that a later moderation decision does not make it look new.
         HybridTimestamp time =
                 isComment ? write.register().since() : write.stamp().time();
-        if (Erasure.namedBy(key).stream().anyMatch(name -> name.covers(reads, time)) || isUnderErasedPost(key, time)) {
+        if (Erasure.namedBy(key).stream().anyMatch(name -> name.covers(reads, time)) || isUnderPostBeingErased(key)) {
             return Optional.empty();
         }
         if (!Erasure.coversText(
@@ -125,25 +122,15 @@ public record ErasureRecoveryFilter(Reads reads, NodeStore quarantined) implemen
                 : Optional.empty();
     }
 
-    /** Reads both stores, because either may have erased the comment. */
-    private boolean isUnderErasedPost(RegisterKey key, HybridTimestamp time) {
-        // A top-level comment names its own post, and another post may have a comment with the same id.
-        return key.subject().relation() != Relation.COMMENT
-                && key.comment().stream()
-                        .flatMap(comment -> Stream.concat(
-                                new CommentIndex(quarantined::elementRows).postsOf(comment),
-                                new CommentIndex(reads::rowsOf).postsOf(comment)))
-                        .map(post -> new Erasure(Erasure.Kind.POST, post))
-                        .anyMatch(erasure -> erasure.covers(reads, time) || wasInProgress(erasure));
-    }
-
-    /** A reply may be newer than the cluster's proof. Without its parent, no later erasure would find it. */
-    private boolean wasInProgress(Erasure erasure) {
-        return IntStream.range(0, quarantined.shards())
-                .anyMatch(shard -> readable(quarantined, shard)
-                        .registers(List.of(erasure.requestKey()))
-                        .get(0)
-                        .register()
-                        .present());
+    /** A reply may be newer than the cluster's proof, although the quarantined store has already removed its comment. */
+    private boolean isUnderPostBeingErased(RegisterKey key) {
+        RegisterKey request = new Erasure(Erasure.Kind.POST, key.subject().ownerId()).requestKey();
+        return key.subject().isOfComment()
+                && IntStream.range(0, quarantined.shards())
+                        .anyMatch(shard -> readable(quarantined, shard)
+                                .registers(List.of(request))
+                                .get(0)
+                                .register()
+                                .present());
     }
 }

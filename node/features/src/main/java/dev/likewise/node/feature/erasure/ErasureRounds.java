@@ -149,7 +149,7 @@ public final class ErasureRounds {
             return startRound(node, writes);
         }
         forEachOwnRequest(node, writes, (request, remover) -> {
-            if (remover.removeData(request.erasure(), false) == Remainder.COPIES) {
+            if (remover.removeData(request.erasure()) == Remainder.COPIES) {
                 round.remove(request);
             }
         });
@@ -163,7 +163,7 @@ public final class ErasureRounds {
         int[] completed = {0};
         forEachOwnRequest(node, writes, (request, remover) -> {
             Remainder previous = last.remove(request);
-            Remainder remainder = remover.removeData(request.erasure(), previous == Remainder.PATHS);
+            Remainder remainder = remover.removeData(request.erasure());
             if (previous == Remainder.NOTHING && remainder == Remainder.NOTHING) {
                 writes.accept(completion(request));
                 completed[0]++;

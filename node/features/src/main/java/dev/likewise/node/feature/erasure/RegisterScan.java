@@ -1,6 +1,7 @@
 package dev.likewise.node.feature.erasure;
 
 import dev.likewise.crdt.DerivedEntry;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -9,6 +10,8 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardReadSnapshot;
+import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.UnreadableRow;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -79,12 +83,43 @@ record RegisterScan(NodeStore store, ShardPlacement placement, UserRange range) 
         unreadable.forEach(visitor);
     }
 
-    long forEachElement(Subject subject, Consumer<PresentElement> visitor) {
-        return forEachElement(subject, row -> {}, visitor);
+    /** Like {@link #forEachKey}, for all subjects of a relation that {@linkplain Subject#ofComment belong to} a post. */
+    void forEachKeyUnder(String post, Relation relation, Consumer<RegisterKey> visitor) {
+        Subject first = Subject.ofComment(relation, post, Ids.FIRST);
+        if (!range.hasPartOf(first)) {
+            return;
+        }
+        Predicate<RegisterKey> isUnder = key ->
+                key.subject().relation() == relation && key.subject().ownerId().equals(post);
+        List<RegisterKey> unreadable = new ArrayList<>();
+        for (int number : placement.shardsOf(first)) {
+            ShardReader shard = store.shard(number)
+                    .skipping(row -> row.key().filter(isUnder).ifPresent(unreadable::add));
+            // Most posts have none, so the first page has one row.
+            List<KeyedRegister> page = pageAfter(shard, new RegisterKey(first, ""), 1);
+            while (!page.isEmpty()) {
+                page.stream()
+                        .filter(row -> isUnder.test(row.key())
+                                && row.stored().register().present())
+                        .forEach(row -> visitor.accept(row.key()));
+                RegisterKey last = page.get(page.size() - 1).key();
+                page = isUnder.test(last) ? pageAfter(shard, last, PAGE) : List.of();
+            }
+        }
+        unreadable.forEach(visitor);
     }
 
-    private long forEachElement(Subject subject, Consumer<UnreadableRow> skipped, Consumer<PresentElement> visitor) {
-        long visited = 0;
+    private static List<KeyedRegister> pageAfter(ShardReader shard, RegisterKey after, int limit) {
+        try (ShardReadSnapshot snapshot = shard.readSnapshot()) {
+            return snapshot.registers(Optional.of(after), limit);
+        }
+    }
+
+    void forEachElement(Subject subject, Consumer<PresentElement> visitor) {
+        forEachElement(subject, row -> {}, visitor);
+    }
+
+    private void forEachElement(Subject subject, Consumer<UnreadableRow> skipped, Consumer<PresentElement> visitor) {
         for (int number : placement.shardsOf(subject)) {
             ShardReader shard = store.shard(number).skipping(skipped);
             String after = "";
@@ -93,12 +128,10 @@ record RegisterScan(NodeStore store, ShardPlacement placement, UserRange range) 
                 for (PresentElement element : elements) {
                     if (range.contains(new RegisterKey(subject, element.element()))) {
                         visitor.accept(element);
-                        visited++;
                     }
                 }
                 after = elements.size() < PAGE ? "" : elements.get(PAGE - 1).element();
             } while (!after.isEmpty());
         }
-        return visited;
     }
 }

@@ -25,11 +25,11 @@ final class CommentLocator {
     }
 
     /** Records a comment that the batch is going to write. */
-    void add(String post, RegisterKey key) {
+    void add(RegisterKey key) {
         boolean isReply = key.subject().relation() == Relation.REPLY;
         threads.put(
-                new CommentRef(post, key.element()),
-                Optional.of(isReply ? key.subject().id() : key.element()));
+                new CommentRef(key.subject().ownerId(), key.element()),
+                Optional.of(isReply ? key.subject().localId() : key.element()));
     }
 
     /**
@@ -41,9 +41,9 @@ final class CommentLocator {
                 new CommentRef(post, id),
                 absent -> isTopLevel(post, id)
                         ? Optional.of(id)
-                        : new CommentIndex(reads::rowsOf)
-                                .replyKeys(id)
-                                .map(key -> key.subject().id())
+                        : new CommentIndex(reads)
+                                .replyKeys(post, id)
+                                .map(key -> key.subject().localId())
                                 .filter(thread -> isTopLevel(post, thread))
                                 .findFirst());
     }

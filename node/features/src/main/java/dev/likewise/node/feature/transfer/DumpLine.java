@@ -13,7 +13,6 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.transfer.DumpValues.CommentValue;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * One line of an import or export: a like, a base count, or another register, which is identified by its record type
@@ -195,19 +193,16 @@ public record DumpLine(
     }
 
     /**
-     * Returns the line that exports a register. The result is empty if the register is absent, refers to a comment that
-     * does not exist, or is only meaningful within its own cluster.
-     *
-     * @param locations maps the id of a comment or reply to the subject that contains it
+     * Returns the line that exports a register. The result is empty if the register is absent, or is only
+     * meaningful within its own cluster.
      */
-    public static Optional<DumpLine> of(RegisterChange change, Function<String, Optional<Subject>> locations) {
+    public static Optional<DumpLine> of(RegisterChange change) {
         RegisterKey key = change.key();
         if (!change.present()) {
             return Optional.empty();
         }
-        Optional<DumpLine> line = key.isBase()
-                ? Optional.empty()
-                : RecordType.of(key.subject()).flatMap(type -> type.line(change, locations));
+        Optional<DumpLine> line =
+                key.isBase() ? Optional.empty() : RecordType.of(key.subject()).flatMap(type -> type.line(change));
         if (line.isPresent() || !key.subject().isLikesOfPost()) {
             return line;
         }
@@ -219,20 +214,9 @@ public record DumpLine(
                                 post, key.element(), change.since().micros(), NO_BASE, "", change.kind(), "", ""));
     }
 
-    /**
-     * Returns whether the registers of a subject either need or provide the comment locations that {@link #of} uses.
-     */
-    public static boolean involvesComments(Subject subject) {
-        return RecordType.of(subject).filter(RecordType::isAboutComment).isPresent();
-    }
-
     /** Returns whether this line is a comment or a reply. */
     public boolean isComment() {
         return recordType.equals(RecordType.COMMENT.label());
-    }
-
-    boolean isAboutComment() {
-        return !recordType.isEmpty() && RecordType.named(recordType, post).isAboutComment();
     }
 
     /**
@@ -240,7 +224,9 @@ public record DumpLine(
      * that is liked, pinned or reported. Empty for all other lines.
      */
     public Optional<String> requiredComment() {
-        String id = isComment() ? CommentValue.read(user, recordValue).parent() : isAboutComment() ? recordKey : "";
+        String id = isComment()
+                ? CommentValue.read(user, recordValue).parent()
+                : relation().isAboutComments() ? recordKey : "";
         return id.isEmpty() ? Optional.empty() : Optional.of(id);
     }
 

@@ -175,7 +175,7 @@ public final class DumpValues {
     static String value(RegisterKey key, int kind, Body body) {
         Relation relation = key.subject().relation();
         if (relation.holdsComments()) {
-            String parent = relation == Relation.REPLY ? key.subject().id() : "";
+            String parent = relation == Relation.REPLY ? key.subject().localId() : "";
             return new CommentValue(Comment.of(kind, body), parent, 1).value();
         }
         if (relation == Relation.REPORTED_TEXT) {

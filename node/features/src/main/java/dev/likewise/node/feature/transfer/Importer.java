@@ -101,12 +101,12 @@ public final class Importer {
             plan.write = attachToThread(plan.write, thread.get(), required.get());
             current = reads.registers(List.of(plan.write.key())).get(0).register();
         }
-        decide(line, plan, current);
+        decide(plan, current);
         if (plan.needsWrite && required.isPresent() && thread.isEmpty()) {
             plan.needsWrite = false;
             plan.outcome = ImportOutcome.ORPHAN;
         } else if (plan.needsWrite && line.isComment()) {
-            comments.add(line.post(), plan.write.key());
+            comments.add(plan.write.key());
         }
     }
 
@@ -123,12 +123,14 @@ public final class Importer {
                     comment.editedMillis(),
                     comment.locked());
         }
-        RegisterKey key = new RegisterKey(Subject.replies(thread), reply.key().element());
+        RegisterKey key = new RegisterKey(
+                Subject.replies(reply.key().subject().ownerId(), thread),
+                reply.key().element());
         return new BackdatedWrite(
                 key, 1, reply.date(), reply.kind(), comment.body(reply.body().rank()));
     }
 
-    private void decide(DumpLine line, Plan plan, LwwRegister current) {
+    private void decide(Plan plan, LwwRegister current) {
         plan.outcome = isRedundantSketch(plan.write) ? ImportOutcome.UNCHANGED : compare(plan.write, current);
         // An unchanged base count is rewritten, because its date must win over older lines with different values.
         boolean confirmsBase =
@@ -136,7 +138,7 @@ public final class Importer {
         boolean differs = plan.outcome == ImportOutcome.MISSING || plan.outcome == ImportOutcome.SUPERSEDED;
         if (isInTheFuture(plan.write)) {
             plan.outcome = ImportOutcome.FUTURE;
-        } else if ((differs || confirmsBase) && anyErased && isErased(line, plan.write)) {
+        } else if ((differs || confirmsBase) && anyErased && isErased(plan.write)) {
             plan.outcome = differs ? ImportOutcome.ERASED : plan.outcome;
         } else if (differs && isComment(plan.write)) {
             decideComment(plan, current);
@@ -173,12 +175,8 @@ public final class Importer {
         return write.key().subject().relation().holdsComments();
     }
 
-    private boolean isErased(DumpLine line, BackdatedWrite write) {
-        List<Erasure> named = Erasure.namedBy(write.key());
-        if (line.isAboutComment()) {
-            named.add(new Erasure(Erasure.Kind.POST, line.post()));
-        }
-        return named.stream().anyMatch(erasure -> erasure.covers(reads, creationTime(write)))
+    private boolean isErased(BackdatedWrite write) {
+        return Erasure.namedBy(write.key()).stream().anyMatch(erasure -> erasure.covers(reads, creationTime(write)))
                 || (!isComment(write) && isAuthorErased(write));
     }
 
@@ -194,8 +192,7 @@ public final class Importer {
     }
 
     /**
-     * Reduces a comment to what an erasure would have left. A deleted comment is kept because it links the post to the
-     * replies.
+     * Reduces a comment to what an erasure would have left. A deleted comment is kept for the sake of its replies.
      */
     private void decideComment(Plan plan, LwwRegister current) {
         BackdatedWrite write = plan.write;

@@ -26,9 +26,6 @@ import java.util.stream.Stream;
 /**
  * Maps the registers of a relation to {@link DumpLine}s and back. Most types are derived from the {@link Relation}
  * schema, so a new relation is exported and imported without a change here.
- *
- * <p>Every line that refers to a comment also includes the comment's post, although most of these registers do not.
- * Without it, an import could not detect that the line belongs to an erased post.
  */
 final class RecordType {
     /** Removes a like. Only imports contain this type. */
@@ -105,7 +102,7 @@ final class RecordType {
         return switch (type) {
             case POST -> Field.POST;
             case USER -> Field.USER;
-            case COMMENT_ID -> Field.COMMENT;
+            case COMMENT_ID, POST_AND_COMMENT -> Field.COMMENT;
             case SINGLETON -> Field.CONSTANT;
             case OPAQUE -> Field.KEY;
         };
@@ -220,8 +217,9 @@ final class RecordType {
         HybridTimestamp date = HybridTimestamp.ofMicros(line.dateMicros());
         if (this == COMMENT) {
             CommentValue parsed = CommentValue.read(line.user(), line.recordValue());
-            Subject location =
-                    parsed.parent().isEmpty() ? Subject.comments(line.post()) : Subject.replies(parsed.parent());
+            Subject location = parsed.parent().isEmpty()
+                    ? Subject.comments(line.post())
+                    : Subject.replies(line.post(), parsed.parent());
             Comment comment = parsed.comment();
             return new BackdatedWrite(
                     new RegisterKey(location, line.recordKey()),
@@ -232,14 +230,15 @@ final class RecordType {
         }
         if (this == REPORTED_TEXT) {
             ReportedText copy = DumpValues.reportedText(line.user(), line.recordValue());
-            return new BackdatedWrite(copy.key(line.recordKey()), 1, date, 0, copy.body());
+            return new BackdatedWrite(copy.key(line.post(), line.recordKey()), 1, date, 0, copy.body());
         }
         Body body = DumpValues.body(relation, line.recordValue());
         if (this == VIEWERS) {
             return new BackdatedWrite(RegisterKey.importedSketch(line.post(), body), 1, date, 0, body);
         }
         String id = fieldValue(subject, line, fixedSubject);
-        Subject set = new Subject(relation, id);
+        Subject set =
+                subject == Field.COMMENT ? Subject.ofComment(relation, line.post(), id) : new Subject(relation, id);
         return new BackdatedWrite(
                 new RegisterKey(set, fieldValue(element, line, Relation.FLAG)),
                 this == UNLIKE ? 0 : 1,
@@ -257,25 +256,15 @@ final class RecordType {
         };
     }
 
-    /**
-     * Returns the line for a present register of this type, or empty if it refers to a comment that does not exist.
-     *
-     * @param locations see {@link DumpLine#of}
-     */
-    Optional<DumpLine> line(RegisterChange change, Function<String, Optional<Subject>> locations) {
+    /** Returns the line for a present register of this type, or empty if no user can have written it. */
+    Optional<DumpLine> line(RegisterChange change) {
         Subject set = change.key().subject();
-        String id = set.id();
-        Function<Field, String> fieldValues =
-                field -> field == subject ? id : field == element ? change.key().element() : "";
+
+        Function<Field, String> fieldValues = field -> field == subject
+                ? set.localId()
+                : field == element ? change.key().element() : "";
         String key = fieldValues.apply(isAboutComment() ? Field.COMMENT : Field.KEY);
-        Optional<String> post = Optional.of(fieldValues.apply(Field.POST));
-        if (set.relation() == Relation.REPLY) {
-            post = postOf(Optional.of(set), locations);
-        } else if (isAboutComment() && !has(Field.POST)) {
-            post = postOf(locations.apply(key), locations);
-        } else if (isAboutComment() && this != COMMENT) {
-            post = post.filter(own -> postOf(locations.apply(key), locations).equals(Optional.of(own)));
-        }
+        String post = isAboutComment() ? set.ownerId() : fieldValues.apply(Field.POST);
         Content content = change.content();
         String user = this == COMMENT || this == REPORTED_TEXT ? content.author() : fieldValues.apply(Field.USER);
         String value = content.value();
@@ -288,20 +277,14 @@ final class RecordType {
             case STAMP, BODY -> change.version().time().micros();
         };
         int kind = relation.payload() == Payload.KIND ? change.kind() : 0;
-        return post.isEmpty() || user.equals(Relation.UNKNOWN_LIKERS)
+        return user.equals(Relation.UNKNOWN_LIKERS)
                 ? Optional.empty()
-                : Optional.of(new DumpLine(post.get(), user, date, DumpLine.NO_BASE, label(), kind, key, value));
-    }
-
-    private static Optional<String> postOf(Optional<Subject> location, Function<String, Optional<Subject>> locations) {
-        return location.flatMap(found -> found.relation() == Relation.REPLY ? locations.apply(found.id()) : location)
-                .filter(found -> found.relation() == Relation.COMMENT)
-                .map(Subject::id);
+                : Optional.of(new DumpLine(post, user, date, DumpLine.NO_BASE, label(), kind, key, value));
     }
 
     /** Returns the feature without which a record of this relation would add data that nobody can see or moderate. */
     static FeatureName featureOf(Relation relation) {
-        if (relation.subject() == Relation.IdType.COMMENT_ID || relation.element() == Relation.IdType.COMMENT_ID) {
+        if (relation.isAboutComments()) {
             return FeatureName.COMMENTS;
         }
         if (relation == Relation.VIEWERS) {

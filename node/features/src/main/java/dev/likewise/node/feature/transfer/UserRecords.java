@@ -10,7 +10,6 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
-import dev.likewise.node.api.CommentIndex;
 import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.http.auth.VisitorTokens;
@@ -79,7 +78,7 @@ record UserRecords(String user, SharedServices shared) {
                 return Optional.empty();
             }
         }
-        Optional<String> comment = id(key, IdType.COMMENT_ID);
+        Optional<String> comment = relation.holdsComments() ? Optional.of(key.element()) : key.comment();
         // Nothing else tells users when a moderator has acted, or when a follower has repeated a write.
         Optional<LwwRegister> dated = Optional.of(register).filter(any -> relation != Relation.BAN);
         boolean isLastWriter = by.isEmpty() && !relation.holdsComments() && relation != Relation.AUTHOR;
@@ -88,7 +87,8 @@ record UserRecords(String user, SharedServices shared) {
                         .map(RecordType::label)
                         .or(relation::recordType)
                         .orElse(relation.label()),
-                id(key, IdType.POST).or(() -> comment.flatMap(this::postOf)),
+                Optional.of(key.subject().ownerId())
+                        .filter(any -> relation.subject() == IdType.POST || relation.isAboutComments()),
                 comment,
                 target,
                 by,
@@ -125,19 +125,6 @@ record UserRecords(String user, SharedServices shared) {
     private boolean isListed(Relation relation, String actor) {
         return !actor.startsWith(Relation.VISITOR_PREFIX)
                 && shared.visibility().allows(new Caller(user, Set.of(), false), relation, Visibility.View.LIST);
-    }
-
-    private static Optional<String> id(RegisterKey key, IdType type) {
-        Relation relation = key.subject().relation();
-        return relation.element() == type
-                ? Optional.of(key.element())
-                : Optional.of(key.subject().id()).filter(any -> relation.subject() == type);
-    }
-
-    private Optional<String> postOf(String comment) {
-        return new CommentIndex(shared.services().reads()::rowsOf)
-                .postsOf(comment)
-                .findFirst();
     }
 
     private static Instant instant(HybridTimestamp time) {

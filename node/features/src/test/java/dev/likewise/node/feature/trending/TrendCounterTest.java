@@ -150,7 +150,7 @@ class TrendCounterTest {
         write(RegisterKey.like("undone", "u0"), likedAt(90), LwwRegister.NEVER);
         write(RegisterKey.base("base"), LwwRegister.NEVER, likedAt(90));
         write(RegisterKey.hideCount("flag"), LwwRegister.NEVER, likedAt(90));
-        write(new RegisterKey(Subject.likesOfComment("c"), "u0"), LwwRegister.NEVER, likedAt(90));
+        write(new RegisterKey(Subject.likesOfComment("p", "c"), "u0"), LwwRegister.NEVER, likedAt(90));
 
         assertThat(heat.trends().byLikes()).containsExactly(new Trend("p", 2, 1, 0));
     }

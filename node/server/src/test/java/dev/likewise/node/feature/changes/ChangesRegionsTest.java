@@ -91,7 +91,7 @@ class ChangesRegionsTest {
             for (int user = 0; user < 60; user++) {
                 tap(nodes.get(user % 3), "p" + user % 7, "u" + user, true).get();
             }
-            TestCluster.write(us, new RegisterKey(Subject.likesOfComment("c"), "u0"), true)
+            TestCluster.write(us, new RegisterKey(Subject.likesOfComment("p", "c"), "u0"), true)
                     .get();
             cluster.awaitConverged();
 

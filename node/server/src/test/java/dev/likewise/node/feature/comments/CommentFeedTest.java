@@ -130,7 +130,7 @@ class CommentFeedTest {
         String id;
         try {
             id = site.as(us, "ann").comment(post, "top");
-            TestCluster.write(eu, new RegisterKey(Subject.likesOfComment(id), "bob"), true)
+            TestCluster.write(eu, new RegisterKey(Subject.likesOfComment(post, id), "bob"), true)
                     .get();
             assertThat(lines(eu, CHANGES, id)).isEmpty();
         } finally {
@@ -145,7 +145,7 @@ class CommentFeedTest {
     @Test
     void likeOfALostCommentDoesNotStallTheFeed() throws Exception {
         String id = Site.newId();
-        TestCluster.write(us, new RegisterKey(Subject.likesOfComment(id), "bob"), true)
+        TestCluster.write(us, new RegisterKey(Subject.likesOfComment(post, id), "bob"), true)
                 .get();
 
         eventually(() -> assertThat(lines(us, CHANGES, id))

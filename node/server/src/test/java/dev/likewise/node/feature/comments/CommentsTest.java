@@ -67,7 +67,7 @@ class CommentsTest extends SingleNodeFixture {
     }
 
     @Test
-    void idCannotBeReusedAcrossPostsAndOnlyApplicationChoosesIds() {
+    void idIsUniqueWithinItsPostAndOnlyApplicationChoosesIds() {
         String sent = Site.newId();
         Map<String, String> body = Map.of("id", sent, "text", "twin");
         assertThat(List.of(sent, alice.add(post, body), alice.add("another", body), bob.add(post, body)))
@@ -75,9 +75,7 @@ class CommentsTest extends SingleNodeFixture {
 
         assertThat(site.as(node, "alice", "posts:write").add(post, body)).isEqualTo(sent);
         site.as(node, "bob", "posts:write").call("POST", comments(post), body).isProblem(409, "conflict");
-        site.as(node, "alice", "posts:write")
-                .call("POST", comments("another"), body)
-                .isProblem(409, "conflict");
+        assertThat(site.as(node, "bob", "posts:write").add("another", body)).isEqualTo(sent);
     }
 
     @Test

@@ -240,8 +240,8 @@ class ModerationTest extends SingleNodeFixture {
                 .toList();
     }
 
-    private static List<PresentElement> storedCopies(String id) {
-        return node.reads().elementsAfter(Subject.reportedTexts(id), "", 100);
+    private List<PresentElement> storedCopies(String id) {
+        return node.reads().elementsAfter(Subject.reportedTexts(post, id), "", 100);
     }
 
     @ParameterizedTest

@@ -124,11 +124,11 @@ class ErasureAcrossRegionsTest {
         BackdatedWrites.write(eu.writes(), List.of(new BackdatedWrite(adoption, 1, HybridTimestamp.ofMicros(1))));
         RegisterKey own = comment(us, Subject.comments("p1"), USER, TEXT, "");
         RegisterKey other = comment(eu, Subject.comments("p1"), "stays", "hello", "");
-        Subject thread = Subject.replies(other.element());
+        Subject thread = Subject.replies("p1", other.element());
         RegisterKey reply = comment(ap, thread, USER, TEXT, "");
         RegisterKey response = comment(eu, thread, "stays", "well said", reply.element());
         RegisterKey underPost = comment(eu, Subject.comments(POST), "u1", TEXT, "");
-        RegisterKey replyUnderPost = comment(us, Subject.replies(underPost.element()), "u2", TEXT, "");
+        RegisterKey replyUnderPost = comment(us, Subject.replies(POST, underPost.element()), "u2", TEXT, "");
         List<RegisterKey> rows = new ArrayList<>(rowsAround(own, other, replyUnderPost));
         for (RegisterKey row : rows) {
             BackdatedWrites.change(eu.writes(), Map.of(row, CountingRule.put(0, Body.of(0, Ids.utf8(TEXT)))));
@@ -273,9 +273,9 @@ class ErasureAcrossRegionsTest {
         send(ap, "POST", "/v1/posts/p1/likes", USER, "");
         send(ap, "POST", "/v1/posts/p1/likes", "stays", "");
         RegisterKey lost = comment(ap, Subject.comments("p1"), USER, TEXT, "");
-        RegisterKey response = comment(ap, Subject.replies(lost.element()), "stays", "well said", "");
+        RegisterKey response = comment(ap, Subject.replies("p1", lost.element()), "stays", "well said", "");
         ReportedText copy = new ReportedText(USER, TEXT);
-        BackdatedWrites.change(ap.writes(), Map.of(copy.key(lost.element()), CountingRule.put(0, copy.body())));
+        BackdatedWrites.change(ap.writes(), Map.of(copy.key("p1", lost.element()), CountingRule.put(0, copy.body())));
         us.erasures().erase(List.of(OF_USER)).toCompletableFuture().get();
 
         us.retirements().retire(retired).toCompletableFuture().get();
@@ -293,7 +293,7 @@ class ErasureAcrossRegionsTest {
         assertThat(us.reads().elementsAfter(new Subject(Relation.LIKE, "p1"), "", 10))
                 .extracting(liker -> liker.element())
                 .containsExactly("stays");
-        assertThat(us.reads().elementsAfter(Subject.reportedTexts(lost.element()), "", 1))
+        assertThat(us.reads().elementsAfter(Subject.reportedTexts("p1", lost.element()), "", 1))
                 .isEmpty();
         assertThat(commentsAt(us, lost, response))
                 .containsExactly(Comment.DELETED, new Comment(CommentStatus.VISIBLE, "stays", "well said"));
@@ -311,8 +311,8 @@ class ErasureAcrossRegionsTest {
         RegisterKey top = comment(us, Subject.comments(POST), "u1", TEXT, "");
         cluster.awaitConverged();
         isolateAp(true);
-        RegisterKey reply = comment(ap, Subject.replies(top.element()), "u2", TEXT, "");
-        RegisterKey like = new RegisterKey(Subject.likesOfComment(reply.element()), "u3");
+        RegisterKey reply = comment(ap, Subject.replies(POST, top.element()), "u2", TEXT, "");
+        RegisterKey like = new RegisterKey(Subject.likesOfComment(POST, reply.element()), "u3");
         put(ap, like);
         RegisterKey stays = comment(ap, Subject.comments("p1"), "u2", "hello", "");
         us.erasures().erase(List.of(OF_POST)).toCompletableFuture().get();
@@ -404,15 +404,16 @@ class ErasureAcrossRegionsTest {
     private static List<RegisterKey> rowsAround(RegisterKey own, RegisterKey other, RegisterKey underPost) {
         List<RegisterKey> rows = new ArrayList<>(List.of(
                 key(Relation.PINNED, "p1", own.element()),
-                key(Relation.PINNED, POST, underPost.subject().id()),
+                key(Relation.PINNED, POST, underPost.subject().localId()),
                 key(Relation.COMMENT_SETTINGS, POST, Relation.FLAG),
                 key(Relation.HIDDEN_WORDS, USER, Relation.FLAG),
-                key(Relation.REPORT, other.element(), USER),
-                new RegisterKey(Subject.likesOfComment(other.element()), USER),
-                new RegisterKey(Subject.likesOfComment(underPost.element()), "u1")));
+                new RegisterKey(Subject.reports("p1", other.element()), USER),
+                new RegisterKey(Subject.likesOfComment("p1", other.element()), USER),
+                new RegisterKey(Subject.likesOfComment(POST, underPost.element()), "u1")));
         for (RegisterKey comment : List.of(own, underPost)) {
-            rows.add(key(Relation.REPORT, comment.element(), "u1"));
-            rows.add(new ReportedText(USER, TEXT).key(comment.element()));
+            String post = comment.subject().ownerId();
+            rows.add(new RegisterKey(Subject.reports(post, comment.element()), "u1"));
+            rows.add(new ReportedText(USER, TEXT).key(post, comment.element()));
         }
         for (Relation relation : List.of(Relation.BLOCKS, Relation.RESTRICTS)) {
             rows.addAll(List.of(key(relation, USER, "u1"), key(relation, "u1", USER)));

@@ -94,7 +94,7 @@ class ViewersFeatureTest {
         for (String post : List.of("secret", "open")) {
             TestCluster.await(List.of(TestCluster.tap(ThroughGateway.cellOf(node, "u1"), post, "u1", true)));
         }
-        TestCluster.write(node, new RegisterKey(Subject.likesOfComment("1"), "u1"), true)
+        TestCluster.write(node, new RegisterKey(Subject.likesOfComment("p", "1"), "u1"), true)
                 .join();
         TestCluster.await(List.of(TestCluster.tap(ThroughGateway.cellOf(node, "u2"), "secret", "u2", true)));
         as("app", "views:write").view("secret", 0, 3);

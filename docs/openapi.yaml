@@ -5249,6 +5249,13 @@ components:
             $ref: "#/components/schemas/Comment"
         next_cursor:
           $ref: "#/components/schemas/NextCursor"
+        missing_cells:
+          $ref: "#/components/schemas/MissingCells"
+    MissingCells:
+      description: Only from a gateway, while cells are unreachable. It names those whose entries the page lacks.
+      type: array
+      items:
+        type: string
     NewComment:
       description: >-
         `parent` is the comment that this one replies to; a reply to a reply is stored under the same top-level comment.
@@ -5312,6 +5319,8 @@ components:
             $ref: "#/components/schemas/Ban"
         next_cursor:
           $ref: "#/components/schemas/NextCursor"
+        missing_cells:
+          $ref: "#/components/schemas/MissingCells"
     Report:
       type: object
       additionalProperties: false
@@ -5789,8 +5798,8 @@ components:
       properties:
         allow_empty:
           description: >-
-            Whether to proceed although the node has no data of the cell. For the first cell, this makes hidden counts
-            public and lifts all blocks.
+            Whether to proceed although the node has no data of the cell. This makes the hidden counts of its posts
+            public, and lifts the blocks and bans of its users.
           type: boolean
           default: false
     SavedWrites:

@@ -20,7 +20,6 @@ import static dev.likewise.crdt.Relation.Payload.STAMP;
 import static dev.likewise.crdt.Relation.Placement.BY_ELEMENT;
 import static dev.likewise.crdt.Relation.Placement.BY_SUBJECT;
 import static dev.likewise.crdt.Relation.Placement.EVERY_CELL;
-import static dev.likewise.crdt.Relation.Placement.FIRST_CELL;
 
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
@@ -82,11 +81,11 @@ public final class Relation implements Comparable<Relation> {
 
     /** The user wrote the post. If a post has several authors, the newest register wins. */
     public static final Relation AUTHOR =
-            row(2, POST, USER, STAMP, FIRST_CELL, AUTHORIZED, BY_KEY, "author", "authors");
+            row(2, POST, USER, STAMP, BY_SUBJECT, AUTHORIZED, BY_KEY, "author", "authors");
 
     /** The post's author hides its count. */
     public static final Relation HIDES_COUNT =
-            row(3, POST, SINGLETON, STAMP, FIRST_CELL, AUTHORIZED, BY_KEY, "hide_count", "hidden count");
+            row(3, POST, SINGLETON, STAMP, BY_SUBJECT, AUTHORIZED, BY_KEY, "hide_count", "hidden count");
 
     /** The user has chosen to see no counts. */
     public static final Relation HIDES_COUNTS =
@@ -106,42 +105,42 @@ public final class Relation implements Comparable<Relation> {
 
     /** A {@link Comment} under the post. */
     public static final Relation COMMENT =
-            row(8, POST, COMMENT_ID, BODY, FIRST_CELL, END_USER, BY_KEY, "comment", "comments");
+            row(8, POST, COMMENT_ID, BODY, BY_SUBJECT, END_USER, BY_KEY, "comment", "comments");
 
     /** A {@link Comment} under another comment. */
     public static final Relation REPLY =
-            row(9, POST_AND_COMMENT, COMMENT_ID, BODY, FIRST_CELL, END_USER, BY_KEY, "comment", "replies");
+            row(9, POST_AND_COMMENT, COMMENT_ID, BODY, BY_SUBJECT, END_USER, BY_KEY, "comment", "replies");
 
     /** The user wrote a text that is stored for the comment: the comment itself, or a {@link ReportedText}. */
     public static final Relation WROTE =
-            row(10, COMMENT_ID, USER, NONE, FIRST_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "texts by author");
+            row(10, COMMENT_ID, USER, NONE, EVERY_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "texts by author");
 
     /** The comment is shown at the top of the first page, for as long as it is visible. */
     public static final Relation PINNED =
-            row(11, POST, COMMENT_ID, NONE, FIRST_CELL, AUTHORIZED, WITH_TEXT, "pin", "pins");
+            row(11, POST, COMMENT_ID, NONE, BY_SUBJECT, AUTHORIZED, WITH_TEXT, "pin", "pins");
 
     /** The body holds the post's settings for comments. */
     public static final Relation COMMENT_SETTINGS =
-            row(12, POST, SINGLETON, BODY, FIRST_CELL, AUTHORIZED, BY_KEY, "comment_settings", "comment settings");
+            row(12, POST, SINGLETON, BODY, BY_SUBJECT, AUTHORIZED, BY_KEY, "comment_settings", "comment settings");
 
     /** The body holds the words that an author hides under their posts. */
     public static final Relation HIDDEN_WORDS =
-            row(13, USER, SINGLETON, BODY, FIRST_CELL, AUTHORIZED, BY_KEY, "hidden_words", "hidden words");
+            row(13, USER, SINGLETON, BODY, BY_SUBJECT, AUTHORIZED, BY_KEY, "hidden_words", "hidden words");
 
     /** The element is hidden from the subject, and from everybody under the subject's posts (ADR 0053). */
-    public static final Relation BLOCKS = row(14, USER, USER, NONE, FIRST_CELL, AUTHORIZED, BY_KEY, "block", "blocks");
+    public static final Relation BLOCKS = row(14, USER, USER, NONE, BY_SUBJECT, AUTHORIZED, BY_KEY, "block", "blocks");
 
     /** The element's comments on the subject's posts need approval. */
     public static final Relation RESTRICTS =
-            row(15, USER, USER, NONE, FIRST_CELL, AUTHORIZED, BY_KEY, "restrict", "restrictions");
+            row(15, USER, USER, NONE, BY_SUBJECT, AUTHORIZED, BY_KEY, "restrict", "restrictions");
 
     /** The user has reported the comment. The body is a {@link CommentReport}. */
     public static final Relation REPORT =
-            row(16, POST_AND_COMMENT, USER, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "report", "reports");
+            row(16, POST_AND_COMMENT, USER, BODY, BY_SUBJECT, AUTHORIZED, WITH_TEXT, "report", "reports");
 
     /** The comment is in the moderation queue, because it awaits a verdict or has a {@link ReportedText}. */
     public static final Relation QUEUE =
-            row(17, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "queue entries");
+            row(17, COMMENT_ID, SINGLETON, NONE, EVERY_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "queue entries");
 
     /**
      * The body is an unranked sketch of some of the post's viewers, who are the union of all present sketches
@@ -155,18 +154,18 @@ public final class Relation implements Comparable<Relation> {
 
     /** The body is a {@link ReportedText}, and the element is the version of that text. */
     public static final Relation REPORTED_TEXT = row(
-            22, POST_AND_COMMENT, OPAQUE, BODY, FIRST_CELL, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
+            22, POST_AND_COMMENT, OPAQUE, BODY, BY_SUBJECT, AUTHORIZED, WITH_TEXT, "reported_text", "reported texts");
 
     /** The user likes the comment or reply. */
     public static final Relation COMMENT_LIKE =
-            row(23, POST_AND_COMMENT, USER, KIND, FIRST_CELL, END_USER, BY_KEY, "comment_like", "comment likes");
+            row(23, POST_AND_COMMENT, USER, KIND, BY_SUBJECT, END_USER, BY_KEY, "comment_like", "comment likes");
 
     /** The user may not take part in any discussion. The body holds the end of the ban, if it has one. */
-    public static final Relation BAN = row(24, USER, SINGLETON, BODY, FIRST_CELL, AUTHORIZED, BY_KEY, "ban", "bans");
+    public static final Relation BAN = row(24, USER, SINGLETON, BODY, BY_SUBJECT, AUTHORIZED, BY_KEY, "ban", "bans");
 
     /** The comment is not deleted. Its entry is dated by when its text was written. */
     public static final Relation RECENT =
-            row(25, COMMENT_ID, SINGLETON, NONE, FIRST_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "recent comments");
+            row(25, COMMENT_ID, SINGLETON, NONE, EVERY_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "recent comments");
 
     private static final List<Relation> KNOWN =
             Arrays.stream(BY_ID).filter(Objects::nonNull).toList();
@@ -175,7 +174,7 @@ public final class Relation implements Comparable<Relation> {
         // A newer version may send relations that this one does not know. They are stored and relayed unchanged.
         for (int id = 1; id <= MAX; id++) {
             if (BY_ID[id] == null) {
-                row(id, OPAQUE, OPAQUE, BODY, FIRST_CELL, INTERNAL, RETAINED, NOT_EXPORTED, "relation " + id);
+                row(id, OPAQUE, OPAQUE, BODY, BY_SUBJECT, INTERNAL, RETAINED, NOT_EXPORTED, "relation " + id);
             }
         }
     }
@@ -213,12 +212,10 @@ public final class Relation implements Comparable<Relation> {
 
     /** Which cell stores a register (ADR 0037). */
     public enum Placement {
-        /** The cell of the element, which is a user. Each cell therefore has a part of the subject. */
+        /** The cell of the element, which is a user, so each cell has a part of the subject. A base count is in its post's cell. */
         BY_ELEMENT,
-        /** The cell of the subject, which is a user. */
+        /** The cell of the user or post that {@linkplain Subject#ownerId owns} the subject. */
         BY_SUBJECT,
-        /** The cell with position 0. These registers stay together because reading or erasing one needs the others. */
-        FIRST_CELL,
         /** Each cell has its own registers. */
         EVERY_CELL
     }
@@ -446,6 +443,11 @@ public final class Relation implements Comparable<Relation> {
     /** Whether the registers are likes, of a post or of a comment. */
     public boolean isLike() {
         return this == LIKE || this == COMMENT_LIKE;
+    }
+
+    /** Whether each subject is a user's own list or setting, which lies in that user's cell. */
+    public boolean isOfUser() {
+        return subject == USER && placement == BY_SUBJECT;
     }
 
     /** Whether each key names a post and one of its comments. */

@@ -5,8 +5,7 @@ package dev.likewise.crdt;
  * the hash of the user's id.
  *
  * <p>Each register also has a position, which is determined by its {@linkplain Relation.Placement placement} and
- * assigns it to a cell (ADR 0037). The cell that owns position 0 is the <i>first cell</i>, which also holds the base
- * counts.
+ * assigns it to a cell (ADR 0037). A post is hashed like a user, so the range also selects the posts of a cell.
  *
  * @param from the first position, at least 0
  * @param to the end of the range (exclusive), at most {@link #POSITIONS}; equal to {@code from} for an empty range
@@ -47,17 +46,16 @@ public record UserRange(long from, long to) {
         throw new IllegalArgumentException("users: invalid (expected: a range such as 00000000-7fffffff)");
     }
 
-    /** Returns the position of a user. This function is part of the disk format, and must never change. */
-    public static long positionOf(String user) {
-        return SubjectHash.of(user) >>> Integer.SIZE;
+    /** Returns the position of a user or a post. This function is part of the disk format, and must never change. */
+    public static long positionOf(String id) {
+        return SubjectHash.of(id) >>> Integer.SIZE;
     }
 
     /** Returns the position of a register, or {@link #ANYWHERE}. */
     public static long positionOf(RegisterKey key) {
         return switch (key.subject().relation().placement()) {
-            case BY_ELEMENT -> key.isBase() ? 0 : positionOf(key.element());
-            case BY_SUBJECT -> positionOf(key.subject().id());
-            case FIRST_CELL -> 0;
+            case BY_ELEMENT -> positionOf(key.isBase() ? key.subject().id() : key.element());
+            case BY_SUBJECT -> positionOf(key.subject().ownerId());
             case EVERY_CELL -> ANYWHERE;
         };
     }

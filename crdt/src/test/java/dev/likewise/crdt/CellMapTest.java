@@ -19,7 +19,7 @@ class CellMapTest {
         return ReplicaId.of("eu", cell, "1");
     }
 
-    /** Few names and positions, so that entries collide. The first cell keeps position 0, as it always does. */
+    /** Few names and positions, so that entries collide. One cell always keeps position 0. */
     private static CellMap random(Random random) {
         CellMap map = CellMap.even(
                 Map.of("b", URL, "a", URL), cell -> ClusterId.foundedBy(replica(cell + random.nextInt(2))));
@@ -130,7 +130,7 @@ class CellMapTest {
     }
 
     @Test
-    void usersSpreadEvenlyAndCommentsStayInTheFirstCell() {
+    void usersSpreadEvenlyAndEverythingOfAUserOrAPostIsInItsCell() {
         UserRange second = TWO.rangeOf("b");
         List<String> users = IntStream.range(0, 10_000)
                 .mapToObj(i -> "u" + i)
@@ -139,11 +139,22 @@ class CellMapTest {
 
         assertThat(users.size()).isBetween(4_800, 5_200);
         assertThat(users).allMatch(user -> second.contains(RegisterKey.hideAllCounts(user)));
-        assertThat(users)
-                .noneMatch(user -> second.contains(new RegisterKey(Subject.likesOfComment("p", "c"), user))
-                        || second.contains(new RegisterKey(Subject.comments(user), user))
-                        || second.contains(RegisterKey.hideCount(user))
-                        || second.contains(RegisterKey.base(user)));
+        for (int i = 0; i < 100; i++) {
+            String id = "u" + i;
+            assertThat(List.of(
+                            RegisterKey.base(id),
+                            RegisterKey.hideCount(id),
+                            RegisterKey.pin(id, "c"),
+                            new RegisterKey(Subject.comments(id), "c"),
+                            new RegisterKey(Subject.replies(id, "c"), "r"),
+                            new RegisterKey(Subject.likesOfComment(id, "c"), "ann"),
+                            new RegisterKey(Subject.reports(id, "c"), "ann"),
+                            new ReportedText("ann", "text").key(id, "c"),
+                            new RegisterKey(new Subject(Relation.AUTHOR, id), "ann"),
+                            new RegisterKey(new Subject(Relation.BLOCKS, id), "ann"),
+                            new RegisterKey(new Subject(Relation.BAN, id), Relation.FLAG)))
+                    .allMatch(key -> second.contains(key) == users.contains(id));
+        }
     }
 
     @Test

@@ -263,9 +263,10 @@ public abstract class SplitCommand extends ClientCommand {
     public static final class Recover extends SplitCommand {
         @Option(
                 names = "--allow-empty",
-                description = "Proceed although the node has no data of the cell, giving up the likes, relations and"
-                        + " settings of its users. For the first cell, this also gives up the comments, blocks,"
-                        + " base counts and post settings of all users, so every hidden count becomes public.")
+                description =
+                        "Proceed although the node has no data of the cell, giving up the likes, relations, blocks,"
+                                + " bans and settings of its users, and the comments, base counts and settings of its posts,"
+                                + " whose hidden counts become public.")
         boolean allowEmpty;
 
         @Mixin

@@ -282,9 +282,11 @@ final class Transfer {
                 .toList();
     }
 
-    /** Any cell could store a viewer sketch. The first one always does, so that a repeated import finds it. */
+    /** Any cell could store a viewer sketch. That of its post always does, so that a repeated import finds it. */
     private static boolean accepts(UserRange range, RegisterKey key) {
-        return key.subject().relation() == Relation.ERASURE || range.contains(Math.max(0, UserRange.positionOf(key)));
+        return key.isImportedSketch()
+                ? range.contains(UserRange.positionOf(key.subject().id()))
+                : range.contains(key);
     }
 
     /** One pass over the dump, with a progress bar. */

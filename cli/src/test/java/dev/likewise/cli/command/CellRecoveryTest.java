@@ -520,7 +520,7 @@ class CellRecoveryTest {
     }
 
     @Test
-    void emptyFirstCellNeedsConsentToRevealHiddenCounts() {
+    void emptyCellNeedsConsentToRevealHiddenCounts() {
         split();
         Node empty = replacements.bootstrap(lose("eu", a, "eu-1"));
         await().until(() -> empty.cell().mismatch().isPresent());
@@ -533,7 +533,7 @@ class CellRecoveryTest {
         gateway = cells.start(listing(empty, b));
 
         await().untilAsserted(() -> assertThat(recover(empty).err())
-                .contains("hidden count would become public", "blocks", "--allow-empty"));
+                .contains("hidden counts would become public", "blocks", "--allow-empty"));
         succeeds("cells", "recover", "--allow-empty", "--yes", "--admin", admin(empty));
         await().until(() -> gateway.status().isHealthy());
         assertThat(succeeds("count", "p0", "--json", "--url", url()).out())

@@ -285,7 +285,7 @@ public final class AdminClient implements AutoCloseable {
         return port.call(get("audits/{id}", id), Audit.class);
     }
 
-    /** Lists the comments of this node's cell that await moderation, in pages of up to 50. */
+    /** Lists the comments that await moderation, in pages of up to 50. With several cells, ask a gateway. */
     public Listing<Review> moderationQueue() {
         return new Listing<>(
                 port, () -> get("comments/queue"), json -> Json.map(json.required("comments"), Review::of));
@@ -344,8 +344,8 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Makes the node's cluster replace its lost cell. Poll {@link #split}.
      *
-     * @param allowEmpty whether to proceed without any data of the cell. For the first cell, that makes all
-     *     hidden counts public.
+     * @param allowEmpty whether to proceed without any data of the cell. That makes the hidden counts of its
+     *     posts public, and lifts the blocks and bans of its users.
      */
     public NodeResponse<SavedWrites> recoverCell(boolean allowEmpty) {
         return port.call(post("cells:recover", Map.of("allow_empty", allowEmpty)), SavedWrites.class);

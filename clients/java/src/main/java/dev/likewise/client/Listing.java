@@ -66,16 +66,26 @@ public final class Listing<T> {
                 json -> new Page<>(
                         items.apply(json),
                         Optional.ofNullable(json.required("next_cursor").textValue()),
-                        json.path("hidden").asBoolean())));
+                        json.path("hidden").asBoolean(),
+                        Json.map(json.path("missing_cells"), JsonNode::asText))));
     }
 
-    /** Returns all items. It blocks to read the first page now, and each further page when the stream reaches it. */
+    /**
+     * Returns all items. It blocks to read the first page now, and each further page when the stream reaches it. The
+     * stream throws {@link UnavailableException} at a page that has {@link Page#missingCells}.
+     */
     public Stream<T> stream() {
         return Stream.iterate(
                         page(Optional.empty(), STREAM_PAGE_SIZE),
                         Objects::nonNull,
                         previous -> previous.next().isEmpty() ? null : page(previous.next(), STREAM_PAGE_SIZE))
-                .flatMap(page -> page.items().stream());
+                .flatMap(page -> {
+                    if (!page.missingCells().isEmpty()) {
+                        throw new UnavailableException(
+                                "the list lacks the unreachable cells " + page.missingCells(), null, null);
+                    }
+                    return page.items().stream();
+                });
     }
 
     /**
@@ -84,11 +94,13 @@ public final class Listing<T> {
      * @param <T> the type of the items
      * @param next the cursor of the next page, or empty if this is the last
      * @param hidden whether the list is empty because the post's author withholds it
+     * @param missingCells the unreachable cells whose items a list of moderators lacks
      */
-    public record Page<T>(List<T> items, Optional<String> next, boolean hidden) {
-        /** Copies the list. */
+    public record Page<T>(List<T> items, Optional<String> next, boolean hidden, List<String> missingCells) {
+        /** Copies the lists. */
         public Page {
             items = List.copyOf(items);
+            missingCells = List.copyOf(missingCells);
         }
     }
 

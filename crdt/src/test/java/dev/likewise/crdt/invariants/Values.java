@@ -128,7 +128,7 @@ public final class Values {
         return random.coin() ? table : table.with(ClusterId.foundedBy(REPLICA.draw(random)));
     };
 
-    /** A first cell, and a few entries whose names and positions collide. */
+    /** A cell at position 0, and a few entries whose names and positions collide. */
     public static final Gen<CellMap> CELL_MAP = random -> {
         CellMap map = CellMap.even(Map.of("a", List.of()), cell -> ClusterId.foundedBy(REPLICA.draw(random)));
         for (String name : random.some(List.of("b", "c"))) {

@@ -172,6 +172,11 @@ public final class ThroughGateway implements BeforeAllCallback, AfterAllCallback
         return on ? FRONTS.get(node).gateway().httpAddress() : node.httpAddress();
     }
 
+    /** As {@link #http}, for the admin port. */
+    public static InetSocketAddress admin(Node node) {
+        return on ? FRONTS.get(node).gateway().adminAddress() : node.adminAddress();
+    }
+
     /** As {@link #http}, for the Redis protocol. */
     public static InetSocketAddress redis(Node node) {
         return (on ? FRONTS.get(node).gateway().redisAddress() : node.redisAddress()).orElseThrow();
@@ -182,7 +187,7 @@ public final class ThroughGateway implements BeforeAllCallback, AfterAllCallback
         return on ? List.of(node, FRONTS.get(node).second()) : List.of(node);
     }
 
-    /** Returns the one of {@link #cells} that owns a user. */
+    /** Returns the one of {@link #cells} that owns a user or a post. */
     public static Node cellOf(Node node, String user) {
         return cells(node).stream()
                 .filter(one -> one.cell().range().contains(UserRange.positionOf(user)))

@@ -87,6 +87,7 @@ class GoldenWireTest {
             calls { id: 9 merge_map: "%s" cell_served: true }
             calls { id: 10 applied: "post" }
             calls { id: 11 has_data: true }
+            calls { id: 12 registers { keys: "%1$s" } }
             """;
     static final String REPLIES = """
             status { protocol: 1 min_protocol: 1 version: "1.0.0" cell: "main" replica: "eu/eu-1/k3" nanos: -9

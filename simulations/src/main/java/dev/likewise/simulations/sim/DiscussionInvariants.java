@@ -126,7 +126,7 @@ final class DiscussionInvariants {
 
     private static List<String> idsIn(ReviewList list) {
         List<String> ids = new ArrayList<>();
-        var unused = list.scan(Optional.empty(), (discussion, row) -> ids.add(row.id()));
+        var unused = list.scan(Optional.empty(), (position, discussion, row) -> ids.add(row.id()));
         return ids;
     }
 

@@ -98,9 +98,7 @@ public interface Reads {
             if (relation.subject() == Relation.IdType.POST) {
                 return Optional.of(POST);
             }
-            return relation.isFlag() && relation.placement() == Relation.Placement.BY_SUBJECT
-                    ? Optional.of(USER)
-                    : Optional.empty();
+            return relation == Relation.HIDES_COUNTS ? Optional.of(USER) : Optional.empty();
         }
 
         /**

@@ -27,8 +27,8 @@ public interface Splits {
      * Makes this cluster the cell that its settings name, after that cell was lost, and starts to delete the data of all
      * other users (docs/how-to/operate/recover-a-cell.md).
      *
-     * @param allowEmpty whether to proceed if the node has no data of the cell. For the first cell, that makes all
-     *     hidden counts public and lifts all blocks.
+     * @param allowEmpty whether to proceed if the node has no data of the cell. That makes the hidden counts of its
+     *     posts public, and lifts the blocks and bans of its users.
      */
     CompletionStage<SavedWrites> recover(boolean allowEmpty);
 

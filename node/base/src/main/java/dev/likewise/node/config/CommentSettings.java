@@ -39,9 +39,8 @@ public record CommentSettings(
                 agree = LOCAL,
                 value = "10",
                 range = "0 to 1000000",
-                nodeOnly = true,
-                help = "Comments, edits, reports and appeals per minute that one user may send to this node; 0 for no"
-                        + " limit. A user may also save ten times as many kilobytes of hidden words. One IPv4 address"
+                help = "Comments, edits, reports and appeals per minute that one user may send to this node or"
+                        + " gateway; 0 for no limit. A user may also save ten times as many kilobytes of hidden words. One IPv4 address"
                         + " or IPv6 /64 may send twelve times as much. Defaults to 0 with auth none.")
         int userPerMinute,
 
@@ -50,9 +49,8 @@ public record CommentSettings(
                 agree = LOCAL,
                 value = "4",
                 range = "0 to 1000",
-                nodeOnly = true,
                 help = "Under how many posts nearly the same text may appear within ten minutes, before this node"
-                        + " holds further copies for moderation; 0 for no limit. Short texts are exempt.")
+                        + " or gateway holds further copies for moderation; 0 for no limit. Short texts are exempt.")
         int duplicatePosts,
 
         @Setting(

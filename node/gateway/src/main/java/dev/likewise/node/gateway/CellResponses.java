@@ -71,6 +71,14 @@ public final class CellResponses {
                 && problem.code().isUnavailable();
     }
 
+    /** Returns the result of a call, or empty if it fails because its cell {@link #isUnavailable}. */
+    public static <T> CompletableFuture<Optional<T>> ifAvailable(CompletableFuture<T> call) {
+        return call.thenApply(Optional::of)
+                .exceptionallyCompose(failure -> isUnavailable(failure)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
     /** Returns a future with the results of all futures, in order. */
     public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))

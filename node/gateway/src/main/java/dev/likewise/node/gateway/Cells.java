@@ -12,7 +12,6 @@ import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.ApiSettings;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.SharedSettings;
-import dev.likewise.node.http.server.Response;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
@@ -416,15 +415,17 @@ public final class Cells implements CellLink.Listener, AutoCloseable {
                 .thenApply(replied -> replied.reply().getResponse().getRead());
     }
 
+    /** The response to a request, and the node that has executed it. */
+    public record Executed(ForwardedReadResponse response, ReplicaId node) {}
+
     /**
-     * Like {@link #request(Cell, String, ForwardedRead)}, for a write whose response is relayed to the client.
+     * Like {@link #request(Cell, String, ForwardedRead)}, for a request that may be a write.
      *
      * @param dependsOnKey whether the write must stay in the {@link KeyRegion}
      */
-    public CompletableFuture<Response> requestWrite(Cell cell, String user, ForwardedRead http, boolean dependsOnKey) {
+    public CompletableFuture<Executed> execute(Cell cell, String user, ForwardedRead http, boolean dependsOnKey) {
         return callCell(cell, user, requestCall(user, http).build(), dependsOnKey)
-                .thenApply(replied ->
-                        Response.of(replied.reply().getResponse().getRead()).executedBy(replied.node()));
+                .thenApply(replied -> new Executed(replied.reply().getResponse().getRead(), replied.node()));
     }
 
     /** Executes a route of the public port on a specific node, regardless of which users it owns. */

@@ -43,7 +43,7 @@ final class RemoteLists {
                 .build();
         return merged(
                 cell -> cell.range().hasPartOf(subject),
-                subject.relation().placement() == Placement.BY_SUBJECT ? subject.id() : null,
+                subject.relation().isOfUser() ? subject.id() : null,
                 call,
                 RemoteLists::elementsIn,
                 Comparator.comparing(PresentElement::element, backwards ? Ids.UTF8_ORDER.reversed() : Ids.UTF8_ORDER),
@@ -52,18 +52,15 @@ final class RemoteLists {
 
     /** See {@link Reads#elementsAmong}. */
     CompletableFuture<List<PresentElement>> elementsAmong(Subject subject, List<String> elements) {
-        Call call = Call.newBuilder()
-                .setElements(ElementsCall.newBuilder()
-                        .setSubject(CellFrames.name(subject))
-                        .addAllAmong(elements))
-                .build();
-        return merged(
-                cell -> cell.range().hasPartOf(subject),
-                subject.id(),
-                call,
-                RemoteLists::elementsIn,
-                Comparator.comparing(PresentElement::element),
-                elements.size());
+        List<RegisterKey> keys = elements.stream()
+                .map(element -> new RegisterKey(subject, element))
+                .toList();
+        return cells.withMap(map -> RemoteRegisters.inCell(
+                        cells, map.cellOf(UserRange.positionOf(keys.get(0))), subject.id(), keys))
+                .thenApply(found -> keys.stream()
+                        .filter(key -> found.get(key).present())
+                        .map(key -> new PresentElement(key.element(), found.get(key)))
+                        .toList());
     }
 
     private static Stream<PresentElement> elementsIn(CallReply reply) {
@@ -79,7 +76,8 @@ final class RemoteLists {
                 .setRelationName(relation.name())
                 .setMax(max);
         after.map(CellFrames::row).ifPresent(rows::setAfter);
-        long position = UserRange.positionOf(new RegisterKey(new Subject(relation, element), element));
+        long position =
+                relation.placement() == Placement.BY_ELEMENT ? UserRange.positionOf(element) : UserRange.ANYWHERE;
 
         return merged(
                 cell -> cell.range().contains(position),

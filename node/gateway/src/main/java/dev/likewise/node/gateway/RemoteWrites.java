@@ -2,7 +2,6 @@ package dev.likewise.node.gateway;
 
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
@@ -182,8 +181,7 @@ public final class RemoteWrites implements Writes {
         }
 
         private CompletableFuture<Cells.Reply> send() {
-            boolean ofUser = key.subject().relation().placement() == Relation.Placement.BY_SUBJECT;
-            String user = ofUser ? key.subject().id() : key.element();
+            String user = key.subject().relation().isOfUser() ? key.subject().id() : key.element();
             return cells.write(UserRange.positionOf(key), user, dependsOnKey, this::attempt, () -> mayBeWritten = true)
                     .thenApply(replied -> {
                         cacheWrittenPart(replied);

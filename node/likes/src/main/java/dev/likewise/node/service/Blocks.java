@@ -32,15 +32,28 @@ public final class Blocks {
                 .toList();
     }
 
+    /** Returns the key of the register that is present while one user has blocked another. */
+    public static RegisterKey key(String blocker, String user) {
+        return new RegisterKey(new Subject(Relation.BLOCKS, blocker), user);
+    }
+
     /** Returns whether one user has blocked another. */
     public static boolean exists(RegisterReader reader, String blocker, String user) {
-        return reader.register(new RegisterKey(new Subject(Relation.BLOCKS, blocker), user))
-                .present();
+        return reader.register(key(blocker, user)).present();
+    }
+
+    /** Returns whether any of some users has blocked another. It reads all blocks, so its failure reveals none. */
+    public static boolean anyExists(RegisterReader reader, List<String> blockers, String user) {
+        boolean found = false;
+        for (String blocker : blockers) {
+            found |= exists(reader, blocker, user);
+        }
+        return found;
     }
 
     /** Returns whether a user is hidden from the viewer. */
     public boolean hides(String user) {
-        return !user.equals(viewer) && blockers.stream().anyMatch(blocker -> exists(reader, blocker, user));
+        return !user.equals(viewer) && anyExists(reader, blockers, user);
     }
 
     /** Removes the rows whose user {@link #hides} would hide. */

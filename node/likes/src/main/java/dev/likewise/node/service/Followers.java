@@ -166,8 +166,7 @@ public final class Followers implements Reads.CountWatch, AutoCloseable {
      */
     public static Optional<BackdatedWrite> removal(
             RegisterReader reader, RegisterKey entry, String region, Freshness freshness, long nowMicros) {
-        LwwRegister block = reader.register(
-                new RegisterKey(new Subject(Relation.BLOCKS, entry.subject().id()), entry.element()));
+        LwwRegister block = reader.register(Blocks.key(entry.subject().id(), entry.element()));
         LwwRegister follow = block.present() ? reader.register(entry) : LwwRegister.NEVER;
         if (!follow.present()) {
             return Optional.empty();

@@ -53,6 +53,11 @@ public interface PostExtra {
         /** Receives for all posts whether their counts are hidden, before the first {@link #append}. May read. */
         default void prepare(boolean[] hidden) {}
 
+        /** Returns false if the data of the post at this index needs a cell that is unreachable. */
+        default boolean isAvailable(int index) {
+            return true;
+        }
+
         /**
          * Appends the members for the post at this index to its open JSON object. May continue to read, through
          * {@link RegisterReader#ifAvailable}.

@@ -67,6 +67,11 @@ public final class RegisterReader {
         this.unreadable = parent.unreadable;
     }
 
+    /** Returns a reader of other values, for code that reads them directly rather than through {@link #run}. */
+    public RegisterReader over(Reads values) {
+        return new RegisterReader(this, values);
+    }
+
     /**
      * Runs a read without blocking; see {@link ReadRunner#run}.
      *

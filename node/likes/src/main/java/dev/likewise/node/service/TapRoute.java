@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -106,6 +107,11 @@ public final class TapRoute implements Route {
      * @throws ServiceException if the request is not a valid tap
      */
     public Runnable prepare(Request request, Responder responder, Subject subject) {
+        return prepare(request, responder, subject, () -> false);
+    }
+
+    /** @param hidesCounts whether the user hides all counts, which may be stored in another cell; must not block */
+    public Runnable prepare(Request request, Responder responder, Subject subject, BooleanSupplier hidesCounts) {
         rejectMethodOverride(request);
         String user = credentials.requireUser(request);
         Session session = SessionToken.of(request, user);
@@ -117,9 +123,11 @@ public final class TapRoute implements Route {
                         age(request),
                         idempotencyKey(request))
                 .withReaction(reaction(request));
-        boolean hidesCounts = request.hidesCounts() || !visibility.hasPublicCount(subject.relation());
-        HttpCallback callback = new HttpCallback(tap, session, responder, counters, reactions, hidesCounts);
-        return () -> callback.guard(() -> taps.submit(request, tap, callback));
+        return () -> {
+            boolean omitsCounts = hidesCounts.getAsBoolean() || !visibility.hasPublicCount(subject.relation());
+            HttpCallback callback = new HttpCallback(tap, session, responder, counters, reactions, omitsCounts);
+            callback.guard(() -> taps.submit(request, tap, callback));
+        };
     }
 
     /** Returns the error for a strict unlike without a like. Only HTTP has strict unlikes. */

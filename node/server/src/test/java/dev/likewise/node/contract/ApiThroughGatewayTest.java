@@ -157,6 +157,11 @@ class ApiThroughGatewayTest {
                 "a call while the store is unreadable: GET /v1/me/settings",
                 "a call that hits an internal error: GET /v1/trending",
                 "a call while the store is unreadable: GET /v1/trending",
+                // The earlier like is in the user's cell, and these are in the post's.
+                "a comment with the idempotency key of a like",
+                "a like with the idempotency key of another like",
+                "a like whose idempotency key is in flight: PUT /v1/posts/{post}/comments/{id}/like",
+                "an unlike with the idempotency key of a like",
                 // A gateway covers all users.
                 "changes of half the users",
                 "changes of other users",

@@ -189,12 +189,12 @@ class ReservedIdsTest {
     }
 
     @Test
-    void likeOfAMissingCommentIsNotExportedAsALikeOfAPost() {
+    void likeOfACommentIsNotExportedAsALikeOfAPost() {
         HybridTimestamp time = HybridTimestamp.ofMicros(1);
         LwwRegister like = CountingRule.tap(LwwRegister.NEVER, 1, time, new Stamp(time, MemoryNode.SELF));
         RegisterChange change = DumpValues.change(
                 "", 0, new RegisterKey(Subject.likesOfComment("p", COMMENT), "ann"), like, Context.NONE);
 
-        assertThat(DumpLine.of(change)).isEmpty();
+        assertThat(DumpLine.of(change).orElseThrow().key()).isEqualTo(change.key());
     }
 }

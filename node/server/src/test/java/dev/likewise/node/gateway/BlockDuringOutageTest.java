@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A block is stored in the first cell, and the follow that it ends in the follower's cell. */
+/** A block is stored in the blocker's cell, and the follow that it ends in the follower's cell. */
 @Slow
 class BlockDuringOutageTest {
     @Test

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** While a cell is down, a gateway returns what it knows, and names the rest. Cell {@code a} is the first cell. */
+/** While a cell is down, a gateway returns what it knows, and names the rest. Cell {@code a} has all posts. */
 @Slow
 class CellOutageTest {
-    private static final String PAGE = "/v1/likes?posts=known,cold,secret";
+    private static final String PAGE = "/v1/likes?posts=seen,cold,secret";
     private static final String HIDE = "{\"author\":\"cy\",\"hide_count\":true}";
 
     @TempDir
@@ -39,14 +39,14 @@ class CellOutageTest {
     private Client ofB;
     private int adminPortOfB;
 
-    /** Users of both cells like three posts, of which the gateway under test has read only {@code known}. */
+    /** Users of both cells like three posts, of which the gateway under test has read only {@code seen}. */
     @BeforeEach
     void like() {
         cells = new TestCells(dir);
         cells.cell("a", "us");
         adminPortOfB = cells.cell("b", "us").get("us").adminAddress().getPort();
         Gateway other = cells.gateway("us");
-        for (String post : List.of("known", "cold", "secret")) {
+        for (String post : List.of("seen", "cold", "secret")) {
             Client.of(other, "a", 0).like(post);
             Client.of(other, "b", 0).like(post);
         }
@@ -57,7 +57,7 @@ class CellOutageTest {
         ofB = Client.of(gateway, "b", 0);
         // A cell that has just been bootstrapped has no as_of yet.
         awaitAsOfAfter(Instant.EPOCH);
-        anybody.get("/v1/posts/known/likes");
+        anybody.get("/v1/posts/seen/likes");
     }
 
     @AfterEach
@@ -102,11 +102,11 @@ class CellOutageTest {
         stop("b");
 
         assertJson(ofA.get(PAGE).required("posts"), """
-                {"known":{"count":2,"display":"2","approx":false,"liked":true},
+                {"seen":{"count":2,"display":"2","approx":false,"liked":true},
                  "cold":{"unavailable":["count"],"liked":true},
                  "secret":{"hidden":true,"liked":true}}""");
         assertThat(caching(anybody.ok("GET", PAGE, ""))).isEqualTo("no-store");
-        assertThat(caching(anybody.ok("GET", "/v1/likes?posts=known", ""))).contains("public", "stale-if-error");
+        assertThat(caching(anybody.ok("GET", "/v1/likes?posts=seen", ""))).contains("public", "stale-if-error");
 
         TestCluster b = cells.get("b");
         b.start(b.config("us").with("cell", "b").with("admin", "127.0.0.1:" + adminPortOfB));
@@ -137,7 +137,7 @@ class CellOutageTest {
         JsonNode posts = ofA.get(PAGE + "&with=reactions,comments,viewers,sample,relations")
                 .required("posts");
 
-        assertThat(TestJson.members(posts.required("known")))
+        assertThat(TestJson.members(posts.required("seen")))
                 .containsEntry("unavailable", List.of("viewers"))
                 .containsKeys("count", "reactions", "mine", "comment_count", "sample", "relations")
                 .doesNotContainKey("viewers_approx");
@@ -147,7 +147,7 @@ class CellOutageTest {
                 .containsKey("comment_count")
                 .doesNotContainKeys("count", "reactions", "viewers_approx");
         assertJson(posts.at("/cold/relations/shares"), "{\"unavailable\":[\"count\"],\"active\":false}");
-        HttpResponse<String> withSample = anybody.ok("GET", "/v1/posts/known/likes?with=sample", "");
+        HttpResponse<String> withSample = anybody.ok("GET", "/v1/posts/seen/likes?with=sample", "");
         assertThat(caching(withSample)).isEqualTo("no-store");
         assertThat(withSample.headers().firstValue("ETag")).isEmpty();
     }
@@ -165,15 +165,15 @@ class CellOutageTest {
     }
 
     @Test
-    void withoutTheFirstCellOnlyCountsThatAreKnownToBeVisibleAppear() {
+    void withoutThePostsCellOnlyCountsThatAreKnownToBeVisibleAppear() {
         anybody.get("/v1/posts/cold/likes");
         Gateway other = cells.gateway("us");
         new Client(other.httpAddress(), "app").ok("PUT", "/v1/posts/cold/settings", HIDE);
-        watch("known");
+        watch("seen");
         stop("a");
 
         assertJson(ofB.get(PAGE + "&with=reactions,comments").required("posts"), """
-                {"known":{"count":2,"display":"2","approx":false,"unavailable":["comments"],"liked":true,
+                {"seen":{"count":2,"display":"2","approx":false,"unavailable":["comments"],"liked":true,
                           "reactions":{"👍":2},"mine":["👍"]},
                  "cold":{"unavailable":["count","comments"],"liked":true,"mine":["👍"]},
                  "secret":{"unavailable":["count","comments"],"liked":true,"mine":["👍"]}}""");
@@ -189,26 +189,26 @@ class CellOutageTest {
         stop("b");
 
         assertJson(
-                ofB.get("/v1/likes?posts=known&with=reactions,comments").at("/posts/known"),
+                ofB.get("/v1/likes?posts=seen&with=reactions,comments").at("/posts/seen"),
                 "{\"unavailable\":[\"count\",\"liked\"],\"comment_count\":0,\"comments\":[]}");
         assertJson(
                 ofB.get("/v1/relations/shares?targets=cy").at("/targets/cy"),
                 "{\"unavailable\":[\"count\",\"active\"]}");
-        assertThat(ofB.status("/v1/posts/known/comments")).isEqualTo(200);
-        assertThat(ofB.status("/v1/me/liked?posts=known")).isEqualTo(503);
+        assertThat(ofB.status("/v1/posts/seen/comments")).isEqualTo(200);
+        assertThat(ofB.status("/v1/me/liked?posts=seen")).isEqualTo(503);
     }
 
     @Test
     void eachResponseIsAsOldAsItsOldestPart() {
         Gateway other = cells.gateway("us");
         Instant missed = Instant.now();
-        Client.of(other, "b", 1).like("known");
+        Client.of(other, "b", 1).like("seen");
         watch("cold");
         Instant watched = gateway.view().freshness().asOf();
         stop("b");
         Instant down = Instant.now();
 
-        JsonNode stale = anybody.get("/v1/posts/known/likes");
+        JsonNode stale = anybody.get("/v1/posts/seen/likes");
         assertThat(stale.required("count").asLong()).isEqualTo(2);
         assertThat(asOf(stale)).isBetween(missed.minusSeconds(60), missed);
         assertThat(asOf(anybody.get("/v1/posts/cold/likes"))).isBetween(watched.minusMillis(1), down);
@@ -217,19 +217,19 @@ class CellOutageTest {
     @Test
     @Timeout(60)
     void responsesWithoutAsOfOmitAnOutdatedCount() throws Exception {
-        Client.of(cells.gateway("us"), "b", 1).like("known");
+        Client.of(cells.gateway("us"), "b", 1).like("seen");
         watch("cold");
         stop("b");
 
         try (RedisSocket redis = new RedisSocket(gateway.redisAddress().orElseThrow())) {
-            redis.send("MGET known cold|SCARD known|EXISTS known").expect("*2|$-1|$1|2");
+            redis.send("MGET seen cold|SCARD seen|EXISTS seen").expect("*2|$-1|$1|2");
             assertThat(List.of(redis.line(), redis.line())).allMatch(line -> line.startsWith("-TRYAGAIN"));
         }
-        try (Stream<String> lines = anybody.stream("/v1/likes/stream?posts=known,cold")) {
+        try (Stream<String> lines = anybody.stream("/v1/likes/stream?posts=seen,cold")) {
             assertThat(lines.filter(line -> line.startsWith("data:")).iterator().next())
                     .contains("\"post\":\"cold\"");
         }
-        assertThat(TestJson.members(ofA.json("POST", "/v1/posts/known/likes", "")))
+        assertThat(TestJson.members(ofA.json("POST", "/v1/posts/seen/likes", "")))
                 .containsEntry("unavailable", List.of("count"));
     }
 
@@ -243,19 +243,19 @@ class CellOutageTest {
         JsonNode page = Client.of(restarted, "a", 0).get(PAGE);
 
         assertThat(asOf(page)).isAfter(before);
-        assertJson(page.at("/posts/known"), "{\"unavailable\":[\"count\"],\"liked\":true}");
+        assertJson(page.at("/posts/seen"), "{\"unavailable\":[\"count\"],\"liked\":true}");
     }
 
     @Test
     @Timeout(60)
     void streamStartsWithTheKnownCountsAndSendsTheOthersLater() {
-        watch("known");
+        watch("seen");
         stop("b");
 
-        try (Stream<String> lines = anybody.stream("/v1/likes/stream?posts=cold,known")) {
+        try (Stream<String> lines = anybody.stream("/v1/likes/stream?posts=cold,seen")) {
             Iterator<String> events =
                     lines.filter(line -> line.startsWith("data:")).iterator();
-            assertThat(events.next()).contains("\"post\":\"known\",\"count\":2");
+            assertThat(events.next()).contains("\"post\":\"seen\",\"count\":2");
 
             TestCluster b = cells.get("b");
             b.start(b.config("us").with("cell", "b").with("admin", "127.0.0.1:" + adminPortOfB));
@@ -269,11 +269,11 @@ class CellOutageTest {
 
     @Test
     void redisReturnsTheKnownCountsOfSeveralKeys() throws Exception {
-        watch("known");
+        watch("seen");
         stop("b");
 
         try (RedisSocket redis = new RedisSocket(gateway.redisAddress().orElseThrow())) {
-            redis.send("MGET known cold|GET cold").expect("*2|$1|2|$-1");
+            redis.send("MGET seen cold|GET cold").expect("*2|$1|2|$-1");
             assertThat(redis.line()).startsWith("-TRYAGAIN no node of cell b");
         }
     }

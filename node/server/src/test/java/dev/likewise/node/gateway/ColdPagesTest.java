@@ -150,7 +150,7 @@ class ColdPagesTest {
                 .toList();
         eventually(() -> assertThat(toB.calls()).isEqualTo(waiting.size()));
 
-        // Changing a post's settings needs a read thread, and only the first cell.
+        // Changing a post's settings needs a read thread, and only its own cell.
         ofA.ok("PUT", "/v1/posts/q/settings", HIDE);
         assertThat(ofA.status("/v1/me/liked?posts=q")).isEqualTo(200);
         assertThat(waiting).noneMatch(CompletableFuture::isDone);

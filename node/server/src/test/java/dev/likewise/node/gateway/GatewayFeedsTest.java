@@ -206,6 +206,9 @@ class GatewayFeedsTest {
         assertThat(posts).hasSize(80).doesNotHaveDuplicates();
         assertThat(anybody.status("/v1/export?users=00000000-bfffffff")).isEqualTo(421);
         stop("b", "us");
+        // The stopped cell has the authors of some of the posts.
+        assertThat(anybody.status("/v1/export?users=" + ranges.get(0))).isEqualTo(503);
+        aheadNanos.addAndGet(GatewayChanges.AUTHORS_TIMEOUT.toNanos());
         assertThat(anybody.status("/v1/export?users=" + ranges.get(0))).isEqualTo(200);
     }
 
@@ -221,6 +224,11 @@ class GatewayFeedsTest {
         assertThat(before.each("post_author")).containsExactly("cy", "cy");
         assertThat(read("/v1/export?limit=1", "").each("post_author")).containsExactly("cy", "cy");
         like("p", "b", 1);
+        anybody.ok("PUT", "/v1/posts/old/settings", "{\"author\":\"dee\",\"hide_count\":false}");
+        like("old", "a", 0);
+        assertThat(read("/v1/export", "").each("post", "post_author"))
+                .as("a post of cell b")
+                .contains("old dee");
 
         stop("a", "us");
 
@@ -377,8 +385,8 @@ class GatewayFeedsTest {
             stop("b", "us");
 
             awaitLine(ofLikes, "\"missing_cells\":[\"b\"]");
-            like("second", "a", 0);
-            awaitLine(ofLikes, "\"post\":\"second\"");
+            like("later", "a", 0);
+            awaitLine(ofLikes, "\"post\":\"later\"");
             // A sum needs all cells.
             awaitLine(ofCounts, "event: problem");
             assertThat(ofCounts.next()).contains("\"status\":503");

@@ -48,12 +48,12 @@ class GatewayRoutesTest {
     @BeforeAll
     static void setUp(@TempDir Path dir) throws Exception {
         cells = new TestCells(dir);
-        UnaryOperator<NodeConfig> settings =
-                config -> config.with("views-interval", "100ms").with("rate-comments", "3");
+        UnaryOperator<NodeConfig> settings = config -> config.with("views-interval", "100ms");
         first = cells.cell("a", settings, "us").get("us");
         second = cells.cell("b", settings, "us").get("us");
         GatewayConfig config = cells.config("us")
                 .with("insecure", "true")
+                .with("rate-comments", "3")
                 .with("trusted-proxies", "127.0.0.1")
                 // Advancing the clock must not time out a request.
                 .with("http-request-timeout", "1h")
@@ -97,7 +97,7 @@ class GatewayRoutesTest {
     }
 
     @Test
-    void commentsGoToTheFirstCellAndAreIdempotent() {
+    void commentsGoToTheirPostsCellAndAreIdempotent() {
         Client author = Client.of(gateway, "b", 0);
 
         HttpResponse<String> made = comment(author, "once", 1, "k");
@@ -107,7 +107,7 @@ class GatewayRoutesTest {
         assertThat(again.statusCode()).isEqualTo(200);
         assertThat(id(again)).isEqualTo(id(made));
         assertThat(made.headers().firstValue("Likewise-Session")).isPresent();
-        assertThat(first.reads().elementsAfter(Subject.comments("once"), "", 10))
+        assertThat(second.reads().elementsAfter(Subject.comments("once"), "", 10))
                 .hasSize(1);
         assertThat(anybody.get("/v1/posts/once/comments").required("comments"))
                 .extracting(one -> one.required("author").textValue())

@@ -178,7 +178,7 @@ class GatewayTest {
     }
 
     @Test
-    void theFirstCellHidesACountFromTheUsersOfAllCells() throws Exception {
+    void cellOfAPostHidesACountFromTheUsersOfAllCells() throws Exception {
         cells.cell("a", "us");
         cells.cell("b", "us");
         Gateway gateway = cells.gateway("us");
@@ -284,9 +284,9 @@ class GatewayTest {
     }
 
     @Test
-    void outageOfFirstCellShowsOnlyCountsKnownToBeVisible() throws Exception {
-        TestCluster a = cells.cell("a", "us");
-        cells.cell("b", "us");
+    void outageOfAPostsCellShowsOnlyCountsKnownToBeVisible() throws Exception {
+        cells.cell("a", "us");
+        TestCluster ofPosts = cells.cell("b", "us");
         Gateway gateway = cells.gateway(cells.config("us").with("count-cache", "100ms"));
         Gateway other = cells.gateway("us");
         Instant read = Instant.now();
@@ -296,7 +296,7 @@ class GatewayTest {
         await().until(() -> gateway.view().freshness().asOf().isAfter(read.plusSeconds(2)));
         assertThat(count(gateway, "watched", null).status()).isEqualTo(200);
 
-        a.stop("us");
+        ofPosts.stop("us");
         await().until(() -> !gateway.status().cellsNotReached().isEmpty());
 
         assertThat(count(gateway, "old", null).status()).isEqualTo(503);

@@ -2,6 +2,7 @@ package dev.likewise.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Gateway;
 import dev.likewise.node.TestCells;
@@ -125,8 +126,11 @@ class ManyReadersTest {
 
         long times = 1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) / CACHE_MILLIS;
         for (int cell = 0; cell < CELLS.size(); cell++) {
-            // A post has its count, and in the first cell also the flag that hides it.
-            long subjects = 3L * (cell == 0 ? 2 : 1);
+            // A post has its count, and in its own cell also the flag that hides it.
+            UserRange range = gateway.map().rangeOf(CELLS.get(cell));
+            long subjects = Stream.of("hot", "warm", "cold")
+                    .mapToLong(post -> range.contains(RegisterKey.hideCount(post)) ? 2 : 1)
+                    .sum();
             assertThat(atEachCell(GatewayCounters::parts).get(cell) - parts.get(cell))
                     .as("parts requested by %s reads", reads)
                     .isBetween(subjects, subjects * times);

@@ -387,7 +387,8 @@ public class AdmissionTest {
             // Behind a gateway, each process has its own share, so the second write is the one that must fail.
             likeNewPosts(node, BURST, "127.0.0.1");
             for (String request : List.of(
-                    "POST /v1/posts/p%/comments",
+                    // These four posts are in one cell.
+                    "POST /v1/posts/bd%/comments",
                     "DELETE /v1/posts/q%/likes",
                     "DELETE /v1/posts/a/comments/015b5a3c-7e21-7a40-8c55-0d1f6b2e9a1%/like")) {
                 String body = request.startsWith("POST") ? "{\"text\":\"hi\"}" : "";

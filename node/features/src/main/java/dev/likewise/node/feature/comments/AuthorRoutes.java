@@ -10,9 +10,7 @@ import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
@@ -21,10 +19,9 @@ import java.util.List;
 
 /** The routes for the authors of posts: comment settings, pins and hidden words. */
 final class AuthorRoutes {
-    private final SharedServices shared;
+
     private final CommentAdmission admission;
     private final Services services;
-    private final RegisterReader reader;
 
     /** Without this lock, concurrent requests could each find room for one more pin. */
     private final KeyedLock<String> pinLock = new KeyedLock<>();
@@ -32,28 +29,26 @@ final class AuthorRoutes {
     private record WordList(List<String> words) {}
 
     AuthorRoutes(SharedServices shared, CommentAdmission admission) {
-        this.shared = shared;
+
         this.admission = admission;
         this.services = shared.services();
-        this.reader = shared.reader();
     }
 
     /** {@code GET /v1/posts/{post}/comment-settings}. */
-    void getPolicy(Request request, Responder responder) {
+    void getPolicy(Request request, Exchange exchange) {
         String post = request.pathId("post");
-        services.respondFromDisk(responder, () -> ok(PostPolicy.of(reader, post)));
+        services.respondFromDisk(exchange, () -> ok(PostPolicy.of(exchange.reader(), post)));
     }
 
     /** {@code PUT /v1/posts/{post}/comment-settings}. */
-    void putPolicy(Request request, Responder responder) {
-        Discussion discussion =
-                CommentRequests.discussion(shared, request, request.caller().user());
+    void putPolicy(Request request, Exchange exchange) {
+        Discussion discussion = exchange.discussion(request.caller().user());
         PostPolicy policy = JsonBody.read(request.body(), PostPolicy.class);
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             requireAuthor(request, discussion);
             write(
                     request,
-                    responder,
+                    exchange,
                     RegisterUpdate.put(PostPolicy.key(discussion.post()), policy.toBody()),
                     ok(policy));
         });
@@ -66,17 +61,16 @@ final class AuthorRoutes {
     }
 
     /** {@code PUT} and {@code DELETE /v1/posts/{post}/comments/{id}/pin}. */
-    void pin(Request request, Responder responder) {
-        Discussion discussion =
-                CommentRequests.discussion(shared, request, request.caller().user());
+    void pin(Request request, Exchange exchange) {
+        Discussion discussion = exchange.discussion(request.caller().user());
         String id = CommentRequests.id(request);
         boolean pin = request.method().equals(HttpMethod.PUT);
         // Authorize before locking, so that other users cannot delay the author.
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             requireAuthor(request, discussion);
             pinLock.acquire(
                     discussion.post(),
-                    responder,
+                    exchange,
                     releasing -> services.pool().run(releasing, () -> {
                         if (pin) {
                             requirePinnable(discussion, id);
@@ -84,7 +78,7 @@ final class AuthorRoutes {
                         List<RegisterUpdate> writes = pin
                                 ? new CommentWrites(discussion).pin(id)
                                 : List.of(RegisterUpdate.set(RegisterKey.pin(discussion.post(), id), false));
-                        shared.writer()
+                        exchange.writer()
                                 .write(request, releasing, writes, result -> releasing.respond(Responses.noContent()));
                     }));
         });
@@ -109,32 +103,33 @@ final class AuthorRoutes {
     }
 
     /** {@code GET /v1/me/hidden-words}. */
-    void words(Request request, Responder responder) {
+    void words(Request request, Exchange exchange) {
         RegisterKey key = AuthorRules.wordsKey(services.credentials().requireAccount(request));
         services.respondFromDisk(
-                responder,
-                () -> ok(new WordList(HiddenWords.fromBody(reader.register(key).body()))));
+                exchange,
+                () -> ok(new WordList(
+                        HiddenWords.fromBody(exchange.reader().register(key).body()))));
     }
 
     /** {@code PUT /v1/me/hidden-words}. */
-    void putHiddenWords(Request request, Responder responder) {
+    void putHiddenWords(Request request, Exchange exchange) {
         String author = services.credentials().requireAccount(request);
         RegisterKey key = AuthorRules.wordsKey(author);
         // Validating the words needs ICU data, which must not be loaded or searched on an event loop.
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             List<String> words = HiddenWords.parse(request.body());
             Body body = HiddenWords.toBody(words);
             admission.chargeHiddenWords(request, author, body.size());
             write(
                     request,
-                    responder,
+                    exchange,
                     words.isEmpty() ? RegisterUpdate.set(key, false) : RegisterUpdate.put(key, body),
                     ok(new WordList(words)));
         });
     }
 
-    private void write(Request request, Responder responder, RegisterUpdate write, Response done) {
-        shared.writer().write(request, responder, List.of(write), result -> responder.respond(done));
+    private static void write(Request request, Exchange exchange, RegisterUpdate write, Response done) {
+        exchange.writer().write(request, exchange, List.of(write), result -> exchange.respond(done));
     }
 
     private static Response ok(Record body) {

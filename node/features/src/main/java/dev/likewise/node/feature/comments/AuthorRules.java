@@ -8,7 +8,6 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.text.Phrases;
 import java.util.Optional;
 
@@ -17,16 +16,11 @@ final class AuthorRules {
     /** The heap limit for compiled lists of hidden words, in bytes. */
     private static final int WORDS_BYTES_MAX = 8 << 20;
 
-    private final RegisterReader reader;
     private final Cache<Body, Phrases> words = Caffeine.newBuilder()
             .maximumWeight(WORDS_BYTES_MAX)
             .<Body, Phrases>weigher((body, prepared) -> body.size() + prepared.heapBytes())
             .executor(Runnable::run)
             .build();
-
-    AuthorRules(RegisterReader reader) {
-        this.reader = reader;
-    }
 
     /** Returns the key of an author's hidden words. The register's body has one word or phrase per line. */
     static RegisterKey wordsKey(String author) {
@@ -50,9 +44,7 @@ final class AuthorRules {
         if (discussion.isViewerPostAuthor()) {
             return CommentStatus.VISIBLE;
         }
-        if (hiddenWords(discussion.author())
-                .filter(hidden -> hidden.occurIn(text))
-                .isPresent()) {
+        if (hiddenWords(discussion).filter(hidden -> hidden.occurIn(text)).isPresent()) {
             return CommentStatus.FILTERED;
         }
         return discussion.policy().approveFirst() || isRestricted(discussion)
@@ -60,17 +52,20 @@ final class AuthorRules {
                 : CommentStatus.VISIBLE;
     }
 
-    private Optional<Phrases> hiddenWords(Optional<String> author) {
-        return author.map(user -> reader.register(wordsKey(user)))
+    private Optional<Phrases> hiddenWords(Discussion discussion) {
+        return discussion
+                .author()
+                .map(user -> discussion.reader().register(wordsKey(user)))
                 .filter(LwwRegister::present)
                 .map(register -> words.get(register.body(), body -> new Phrases(HiddenWords.fromBody(body))));
     }
 
-    private boolean isRestricted(Discussion discussion) {
+    private static boolean isRestricted(Discussion discussion) {
         return discussion
                 .author()
-                .filter(author -> reader.register(
-                                new RegisterKey(new Subject(Relation.RESTRICTS, author), discussion.viewer()))
+                .filter(author -> discussion
+                        .reader()
+                        .register(new RegisterKey(new Subject(Relation.RESTRICTS, author), discussion.viewer()))
                         .present())
                 .isPresent();
     }

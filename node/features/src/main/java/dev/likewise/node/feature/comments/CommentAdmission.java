@@ -17,9 +17,9 @@ import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.service.FilterHook;
 import dev.likewise.node.service.FilterHook.FilterVerdict;
-import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.EnumCounters;
+import dev.likewise.replication.proto.CommentCharge;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -40,27 +40,21 @@ final class CommentAdmission {
                     "d MMMM uuuu, HH:mm 'UTC'", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
 
-    private final RegisterReader reader;
     private final Clock clock;
-    private final Duplicates duplicates;
+    private final CommentLimits limits;
     private final FilterHook filter;
-    private final ObjIntConsumer<String> userLimit;
-    private final ObjIntConsumer<Request> addressLimit;
+
     private final ObjIntConsumer<String> userWordsLimit;
     private final ObjIntConsumer<Request> addressWordsLimit;
     private final EnumCounters<CommentEvent> events;
 
     CommentAdmission(SharedServices shared, EnumCounters<CommentEvent> events) {
         CommentSettings settings = shared.services().settings().comments();
-        this.reader = shared.reader();
+
         this.clock = shared.services().clock();
-        this.duplicates =
-                new Duplicates(settings.duplicatePosts(), shared.services().nanos());
+        this.limits = new CommentLimits(shared.services());
         this.filter = shared.admission().filter();
         RateLimits rates = shared.services().rates();
-        this.userLimit = rates.perMinute("comments of this user", settings.userPerMinute());
-        this.addressLimit = rates.byAddress(
-                "rate-comments", rates.perMinute("comments of this address", settings.addressPerMinute()));
         int longest = Comment.TEXT_BYTES_MAX / KILOBYTE;
         this.userWordsLimit =
                 rates.perMinute("kilobytes of hidden words of this user", longest * settings.userPerMinute());
@@ -75,9 +69,10 @@ final class CommentAdmission {
      *
      * @throws ServiceException 403 if the user is banned
      */
-    void requireNotBanned(String user) {
-        Optional<Ban> ban = Ban.inEffect(reader.register(Ban.key(user)), clock.instant());
+    void requireNotBanned(Exchange exchange, String user) {
+        Optional<Ban> ban = Ban.inEffect(exchange.reader().register(Ban.key(user)), clock.instant());
         if (ban.isPresent()) {
+            exchange.resolve();
             events.count(CommentEvent.CLOSED);
             String end = ban.get()
                     .until()
@@ -88,15 +83,13 @@ final class CommentAdmission {
     }
 
     /**
-     * Admits one comment, edit, report or appeal, and charges it to the rate limits. Blocks on disk I/O.
+     * Admits a report or an appeal, and charges it to the rate limits. Blocks on disk I/O.
      *
      * @throws ServiceException if the user is banned, or the user or the address has exceeded its limit
      */
-    void admit(Request request, String user) {
-        requireNotBanned(user);
-        // Check the user first, so that one rejected user cannot exhaust the limit of a shared address.
-        userLimit.accept(user, 1);
-        addressLimit.accept(request, 1);
+    void admit(Exchange exchange, String user) {
+        requireNotBanned(exchange, user);
+        exchange.charge(limits, CommentCharge.getDefaultInstance());
     }
 
     /**
@@ -144,13 +137,13 @@ final class CommentAdmission {
      *
      * @param admitted receives the comment's status
      */
-    void admitText(Request request, Draft draft, Requester requester, Consumer<CommentStatus> admitted) {
+    void admitText(
+            Request request, Exchange exchange, Draft draft, Requester requester, Consumer<CommentStatus> admitted) {
         String user = request.caller().user();
-        admit(request, user);
-        requireOpen(draft, user);
-        CommentStatus status = isDuplicate(draft, user)
-                ? CommentStatus.PENDING
-                : draft.status().get();
+        requireNotBanned(exchange, user);
+        requireOpen(exchange, draft, user);
+        CommentStatus byRules = draft.status().get();
+        CommentStatus status = charge(exchange, draft, user) ? CommentStatus.PENDING : byRules;
         Subject subject = draft.key().subject();
         FilterRequest payload = new FilterRequest(
                 "comment",
@@ -168,30 +161,36 @@ final class CommentAdmission {
                 verdict -> admitted.accept(verdict == FilterVerdict.HOLD ? CommentStatus.PENDING : status));
     }
 
-    /** Authors may thank every commenter under their own posts with the same words. */
-    private boolean isDuplicate(Draft draft, String user) {
-        boolean isDuplicate = !draft.postAuthor().equals(Optional.of(user))
-                && duplicates.add(draft.post(), user, draft.key().element(), draft.text());
+    /** Returns whether the text is a duplicate. Authors may thank every commenter under their own posts with the same words. */
+    private boolean charge(Exchange exchange, Draft draft, String user) {
+        boolean isDuplicate = exchange.charge(
+                limits,
+                CommentCharge.newBuilder()
+                        .setPost(draft.post())
+                        .setComment(draft.key().element())
+                        .setText(draft.postAuthor().equals(Optional.of(user)) ? "" : draft.text())
+                        .build());
         if (isDuplicate) {
             events.count(CommentEvent.DUPLICATE);
         }
         return isDuplicate;
     }
 
-    private void requireOpen(Draft draft, String user) {
+    private void requireOpen(Exchange exchange, Draft draft, String user) {
         WhoComments commenters = draft.policy().comments();
         Optional<String> author = draft.postAuthor();
         if (commenters == WhoComments.OFF) {
-            throw closed("comments are closed on this post");
+            throw closed(exchange, "comments are closed on this post");
         }
         if (commenters == WhoComments.FOLLOWERS
                 && !author.equals(Optional.of(user))
                 && !draft.follows().test(author.orElse(""))) {
-            throw closed("only followers of the author can comment on this post");
+            throw closed(exchange, "only followers of the author can comment on this post");
         }
     }
 
-    private ServiceException closed(String reason) {
+    private ServiceException closed(Exchange exchange, String reason) {
+        exchange.resolve();
         events.count(CommentEvent.CLOSED);
         return new ServiceException(ErrorCode.COMMENTS_CLOSED, reason);
     }

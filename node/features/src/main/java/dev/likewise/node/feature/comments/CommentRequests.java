@@ -11,7 +11,6 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
-import dev.likewise.node.service.SharedServices;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
@@ -19,15 +18,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 final class CommentRequests {
 
     private CommentRequests() {}
-
-    /** Returns the discussion under the post in a request's path. */
-    static Discussion discussion(SharedServices shared, Request request, String viewer) {
-        return discussion(shared, request, request.pathId("post"), viewer);
-    }
-
-    static Discussion discussion(SharedServices shared, Request request, String post, String viewer) {
-        return new Discussion(shared.reader(), post, viewer, SessionToken.of(request, viewer), request.hidesCounts());
-    }
 
     /** Returns the comment id in a request's path. */
     static String id(Request request) {

@@ -9,15 +9,22 @@ import static io.netty.handler.codec.http.HttpMethod.PATCH;
 import static io.netty.handler.codec.http.HttpMethod.POST;
 import static io.netty.handler.codec.http.HttpMethod.PUT;
 
+import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Role;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.RouteSpec.BodyMode;
 import io.netty.handler.codec.http.HttpMethod;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The public routes of comments, in the order of the documentation. A node handles them, and a gateway relays them. */
@@ -70,6 +77,46 @@ public enum CommentRoute {
                         handlers.apply(route),
                         false,
                         route.auditedRoles))
+                .toList();
+    }
+
+    /** Whether the response is a {@link ModerationList}. */
+    public boolean isModerationList() {
+        return this == LIST_QUEUE || this == LIST_RECENT || this == LIST_BANS;
+    }
+
+    /** Whether every caller needs the scope {@link ModerationRoutes#SCOPE}. */
+    private boolean isForModerators() {
+        return template.startsWith("/v1/moderation/");
+    }
+
+    /** @throws ServiceException 401 or 403 if this route is only for moderators, and the caller is none */
+    public void requireScope(Request request, Credentials credentials) {
+        if (isForModerators()) {
+            credentials.requireScope(request, ModerationRoutes.SCOPE);
+        }
+    }
+
+    /** Returns the path of this route with these values for its parameters. */
+    public String path(String... ids) {
+        Iterator<String> values = List.of(ids).iterator();
+        return Pattern.compile("\\{\\w+}")
+                .matcher(template)
+                .replaceAll(parameter ->
+                        URLEncoder.encode(values.next(), StandardCharsets.UTF_8).replace("+", "%20"));
+    }
+
+    /** Returns the routes of the admin port. Its {@link #SET_STATUS} has no post in its path. */
+    public static List<RouteSpec> adminTable(Function<CommentRoute, Route> handlers) {
+        return Stream.of(
+                        RouteSpec.get("/v1/admin/comments/queue", handlers.apply(LIST_QUEUE)),
+                        RouteSpec.get("/v1/admin/comments", handlers.apply(LIST_RECENT)),
+                        RouteSpec.get("/v1/admin/comments/{id}", handlers.apply(REVIEW)),
+                        RouteSpec.get("/v1/admin/bans", handlers.apply(LIST_BANS)),
+                        RouteSpec.changeWithBody(PUT, "/v1/admin/bans/{account}", handlers.apply(BAN)),
+                        RouteSpec.change(DELETE, "/v1/admin/bans/{account}", handlers.apply(LIFT_BAN)),
+                        RouteSpec.changeWithBody(PUT, "/v1/admin/comments/{id}/status", handlers.apply(SET_STATUS)))
+                .map(spec -> spec.allow(Role.MODERATOR))
                 .toList();
     }
 }

@@ -1,22 +1,24 @@
 package dev.likewise.node.feature.comments;
 
-import static io.netty.handler.codec.http.HttpMethod.DELETE;
-import static io.netty.handler.codec.http.HttpMethod.PUT;
-
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.IdempotencyRecords;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.config.FeatureName;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
+import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.HttpServer;
-import dev.likewise.node.http.server.Role;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.json.Json;
 import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SharedServices;
@@ -25,12 +27,16 @@ import dev.likewise.node.telemetry.MetricWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
 /** Comments and their moderation on a node. {@code GatewayComments} is the gateway's counterpart. */
 public final class CommentsFeature implements Feature, PostExtra {
-    /** The internal route that returns each post's members for {@code with=comments}, as the caller sees them. */
+    /** The internal route that returns each post's members for {@code with=comments}, as the caller sees them. It omits a post that needs an unreachable cell. */
     public static final String PREVIEWS = InternalRoutes.path("previews");
+
+    /** The internal route that returns a cell's part of a {@link ModerationList}. */
+    public static final String LIST_PART = InternalRoutes.path("moderation-list");
 
     public static final String EXTRA = "comments";
 
@@ -48,13 +54,14 @@ public final class CommentsFeature implements Feature, PostExtra {
     private final BanRoutes bans;
     private final OwnCell cell;
     private final AuthorRoutes authors;
+    private final Cursor cursors;
 
     public CommentsFeature(SharedServices shared, ReplicaId self, OwnCell cell, IdempotencyRecords idempotencyRecords) {
         this.cell = cell;
         this.shared = shared;
         this.services = shared.services();
         CommentAdmission admission = new CommentAdmission(shared, events);
-        AuthorRules rules = new AuthorRules(shared.reader());
+        AuthorRules rules = new AuthorRules();
         rankings = new Rankings(shared.reader(), services.reads(), services.supervisor());
         pages = new PageRoutes(shared, rankings);
         writes = new WriteRoutes(
@@ -68,10 +75,19 @@ public final class CommentsFeature implements Feature, PostExtra {
         moderation = new ModerationRoutes(shared, admission, events, rules);
         reviews = new ReviewRoutes(shared);
         bans = new BanRoutes(shared);
+        cursors = new Cursor(services.view().cursorScope());
         authors = new AuthorRoutes(shared, admission);
     }
 
-    private Route handler(CommentRoute route) {
+    private Route route(CommentRoute route) {
+        BiConsumer<Request, Exchange> handler = handler(route);
+        return (request, responder) -> {
+            route.requireScope(request, services.credentials());
+            handler.accept(request, new Exchange(shared, cell, request, responder));
+        };
+    }
+
+    private BiConsumer<Request, Exchange> handler(CommentRoute route) {
         return switch (route) {
             case ADD -> writes::add;
             case LIST -> pages::comments;
@@ -88,64 +104,59 @@ public final class CommentsFeature implements Feature, PostExtra {
             case WRITE_SETTINGS -> authors::putPolicy;
             case READ_HIDDEN_WORDS -> authors::words;
             case WRITE_HIDDEN_WORDS -> authors::putHiddenWords;
-            case LIST_QUEUE -> forModerators(reviews::queue);
-            case LIST_RECENT -> forModerators(reviews::recent);
-            case REVIEW -> forModerators(reviews::comment);
-            case LIST_BANS -> forModerators(bans::page);
-            case BAN -> forModerators(bans::ban);
-            case LIFT_BAN -> forModerators(bans::lift);
+            case LIST_QUEUE, LIST_RECENT, LIST_BANS -> (request, exchange) -> list(route, request, exchange);
+            case REVIEW -> reviews::comment;
+            case BAN -> bans::ban;
+            case LIFT_BAN -> bans::lift;
         };
     }
 
-    private Route forModerators(Route route) {
-        return (request, responder) -> {
-            services.credentials().requireScope(request, ModerationRoutes.SCOPE);
-            inFirstCell(route).handle(request, responder);
-        };
+    private void list(CommentRoute route, Request request, Exchange exchange) {
+        ModerationList query = ModerationList.of(route, request, cursors);
+        services.respondFromDisk(exchange, () -> query.respond(List.of(part(exchange, query)), List.of(), cursors));
     }
 
-    /** A node of another cell has no comments, and its empty lists would tell a moderator that all is well. */
-    private Route inFirstCell(Route route) {
-        return (request, responder) -> {
-            if (!cell.range().contains(0)) {
-                throw cell.misdirected("cell " + cell.name() + " has no comments (expected: a node of the first cell)");
-            }
-            route.handle(request, responder);
-        };
+    private ModerationList.Part part(Exchange exchange, ModerationList query) {
+        return query.route() == CommentRoute.LIST_BANS
+                ? bans.part(exchange.reader(), query)
+                : reviews.part(exchange.reader(), query);
     }
 
     @Override
     public List<RouteSpec> routes() {
-        return CommentRoute.table(this::handler).stream()
+        return CommentRoute.table(this::route).stream()
                 .map(services::afterInitialSync)
                 .toList();
     }
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return Stream.of(
-                        RouteSpec.get("/v1/admin/comments/queue", reviews::queue),
-                        RouteSpec.get("/v1/admin/comments", reviews::recent),
-                        RouteSpec.get("/v1/admin/comments/{id}", reviews::comment),
-                        RouteSpec.get("/v1/admin/bans", bans::page),
-                        RouteSpec.changeWithBody(PUT, "/v1/admin/bans/{account}", bans::ban),
-                        RouteSpec.change(DELETE, "/v1/admin/bans/{account}", bans::lift),
-                        RouteSpec.changeWithBody(PUT, "/v1/admin/comments/{id}/status", moderation::setStatusAsAdmin))
-                .map(spec -> spec.with(inFirstCell(spec.route())))
-                .map(spec -> services.afterInitialSync(spec).allow(Role.MODERATOR))
+        return CommentRoute.adminTable(this::route).stream()
+                .map(services::afterInitialSync)
                 .toList();
     }
 
     @Override
     public List<RouteSpec> gatewayRoutes() {
-        return List.of(InternalRoutes.route(
-                PREVIEWS,
-                services,
-                request -> InternalRoutes.forEachPost(request, post -> {
-                    Discussion discussion = CommentRequests.discussion(
-                            shared, request, post, request.caller().user());
-                    return Optional.of(new String(pages.preview(discussion), StandardCharsets.UTF_8));
-                })));
+        return List.of(
+                gatewayRoute(
+                        LIST_PART,
+                        (request, exchange) -> part(exchange, Json.read(request.body(), ModerationList.class))),
+                gatewayRoute(
+                        PREVIEWS,
+                        (request, exchange) -> InternalRoutes.forEachPost(
+                                request,
+                                post -> exchange.reader()
+                                        .ifAvailable(() -> pages.preview(exchange.discussion(
+                                                post, request.caller().user())))
+                                        .map(members -> new String(members, StandardCharsets.UTF_8)))));
+    }
+
+    private RouteSpec gatewayRoute(String path, BiFunction<Request, Exchange, Record> body) {
+        return RouteSpec.get(path, (request, responder) -> {
+            Exchange exchange = new Exchange(shared, cell, request, responder);
+            services.respondFromDisk(exchange, () -> Response.json(body.apply(request, exchange)));
+        });
     }
 
     @Override
@@ -165,6 +176,9 @@ public final class CommentsFeature implements Feature, PostExtra {
 
     @Override
     public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
+        if (!cell.range().isAll()) {
+            throw new ServiceException(ErrorCode.NOT_READABLE, "only a gateway has the comments of all cells");
+        }
         List<byte[]> previews = posts.stream()
                 .map(post -> pages.preview(new Discussion(reader, post, user, session)))
                 .toList();

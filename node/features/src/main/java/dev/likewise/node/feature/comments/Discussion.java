@@ -109,25 +109,17 @@ public final class Discussion {
     private final String post;
     private final String viewer;
     private final Session session;
-    private final boolean hidesCounts;
 
     // These are loaded lazily, because most requests need few of them.
     private Optional<String> author;
     private PostPolicy policy;
     private List<String> pins;
     private Blocks blocks;
+    private Boolean hidesCounts;
     private List<ElementRow> ownTexts;
 
     /** @param viewer {@code null} for an anonymous read */
     public Discussion(RegisterReader reader, String post, String viewer, Session session) {
-        this(reader, post, viewer, session, false);
-    }
-
-    /**
-     * @param hidesCounts whether the viewer hides all counts, according to a setting that is stored in another cell
-     */
-    Discussion(RegisterReader reader, String post, String viewer, Session session, boolean hidesCounts) {
-        this.hidesCounts = hidesCounts;
         this.reader = reader;
         this.post = post;
         this.viewer = viewer;
@@ -221,10 +213,11 @@ public final class Discussion {
                         .flatMap(pin -> findTopLevel(pin.element()).stream());
     }
 
-    /** Returns the author of the reply that a row responds to, unless that reply is deleted, blocked or missing. */
+    /** Returns the author of the reply that a row responds to, unless that reply is deleted, missing or may be blocked. */
     public Optional<String> mention(CommentRow row) {
         return replyIn(row.key().subject(), row.comment().replyTo())
-                .filter(parent -> parent.status() != CommentStatus.DELETED && !isHiddenByBlock(parent))
+                .filter(parent -> parent.status() != CommentStatus.DELETED
+                        && !reader.ifAvailable(() -> isHiddenByBlock(parent)).orElse(true))
                 .map(parent -> parent.comment().author());
     }
 
@@ -271,7 +264,8 @@ public final class Discussion {
                 .map(row -> row.comment().author())
                 .filter(user -> !answered.equals(Optional.of(user)));
         return !isViewerPostAuthor()
-                && Stream.concat(author().stream(), commenters).anyMatch(user -> Blocks.exists(reader, user, viewer));
+                && Blocks.anyExists(
+                        reader, Stream.concat(author().stream(), commenters).toList(), viewer);
     }
 
     private Optional<CommentRow> replyIn(Subject thread, String id) {
@@ -351,9 +345,9 @@ public final class Discussion {
 
     /** Returns whether the viewer could see a row if nobody had blocked anybody. No block may prevent a report. */
     boolean canReport(CommentRow row) {
-        return canSeeUndeleted(row)
-                || row.status().apparent() == CommentStatus.VISIBLE
-                || (row.status() == CommentStatus.RESTRICTED && isViewerPostAuthor());
+        return row.status().apparent() == CommentStatus.VISIBLE
+                || (row.status() == CommentStatus.RESTRICTED && isViewerPostAuthor())
+                || canSeeUndeleted(row);
     }
 
     /** Returns a comment's appeal, which is stored as a report by its own author (ADR 0068). */
@@ -446,6 +440,21 @@ public final class Discussion {
     /** Returns the number of a comment's likes, or empty if the viewer hides counts. */
     Optional<Long> likeCount(Subject likes, SessionOverlay own) {
         long count = own.count(reader.counterEntries(likes));
-        return hidesCounts || Visibility.hidesAllCounts(reader, viewer) ? Optional.empty() : Optional.of(count);
+        return hidesCounts() ? Optional.empty() : Optional.of(count);
+    }
+
+    /** Returns whether the viewer hides all counts, or may do so because the setting is unavailable. */
+    boolean hidesCounts() {
+        if (hidesCounts == null) {
+            hidesCounts = reader.ifAvailable(() -> Visibility.hidesAllCounts(reader, viewer))
+                    .orElse(true);
+        }
+        return hidesCounts;
+    }
+
+    /** Reads what the response to a write shows of other cells, which cannot be asked once the write is made. */
+    void prepareResponse(CommentRow row) {
+        hidesCounts();
+        var unused = mention(row);
     }
 }

@@ -11,8 +11,6 @@ import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
@@ -32,12 +30,10 @@ final class ModerationRoutes {
     /** The scope that identifies a moderator. */
     static final String SCOPE = "moderate";
 
-    private final SharedServices shared;
     private final Services services;
     private final CommentAdmission admission;
     private final EnumCounters<CommentEvent> events;
     private final AuthorRules rules;
-    private final RegisterReader reader;
 
     /**
      * The body of a request that sets a status.
@@ -107,20 +103,19 @@ final class ModerationRoutes {
     ModerationRoutes(
             SharedServices shared, CommentAdmission admission, EnumCounters<CommentEvent> events, AuthorRules rules) {
         this.rules = rules;
-        this.shared = shared;
+
         this.services = shared.services();
         this.admission = admission;
         this.events = events;
-        this.reader = shared.reader();
     }
 
     /** {@code DELETE /v1/posts/{post}/comments/{id}}: by its author, by the post's author, or by a moderator. */
-    void delete(Request request, Responder responder) {
+    void delete(Request request, Exchange exchange) {
         String user = services.credentials().requireAccount(request);
-        Discussion discussion = CommentRequests.discussion(shared, request, user);
+        Discussion discussion = exchange.discussion(user);
         String id = CommentRequests.id(request);
         boolean moderator = request.caller().scopes().contains(SCOPE);
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             Predicate<CommentRow> allowed = row -> row.status() == CommentStatus.DELETED
                     || moderator
                     || discussion.isWrittenByViewer(row)
@@ -133,7 +128,7 @@ final class ModerationRoutes {
             }
             applyVerdict(
                     request,
-                    responder,
+                    exchange,
                     discussion,
                     row,
                     Verdict.DELETION,
@@ -141,24 +136,27 @@ final class ModerationRoutes {
                     result -> {
                         Session session = CommentRequests.sessionAfter(
                                 discussion, new CommentRow(row.key(), Comment.DELETED), result);
-                        responder.respond(
+                        exchange.respond(
                                 Responses.noContent().with(Responses.SESSION, SessionToken.encode(user, session)));
                     });
         });
     }
 
     /** {@code PUT /v1/posts/{post}/comments/{id}/status}: by a moderator, or an approval by the post's author. */
-    void setStatus(Request request, Responder responder) {
-        Discussion discussion =
-                CommentRequests.discussion(shared, request, request.caller().user());
+    void setStatus(Request request, Exchange exchange) {
+        if (!request.hasPath("post")) {
+            setStatusAsAdmin(request, exchange);
+            return;
+        }
+        Discussion discussion = exchange.discussion(request.caller().user());
         String id = CommentRequests.id(request);
         Verdict verdict = Verdict.parse(request);
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             if (isApproval(request, discussion, id, verdict)) {
-                approve(request, responder, discussion, id, verdict);
+                approve(request, exchange, discussion, id, verdict);
             } else {
                 services.credentials().requireScope(request, SCOPE);
-                setStatus(request, responder, discussion, id, verdict);
+                setStatus(request, exchange, discussion, id, verdict);
             }
         });
     }
@@ -177,11 +175,12 @@ final class ModerationRoutes {
                 || discussion.require(id, any -> true).status() == CommentStatus.RESTRICTED;
     }
 
-    private void approve(Request request, Responder responder, Discussion discussion, String id, Verdict verdict) {
+    private void approve(Request request, Exchange exchange, Discussion discussion, String id, Verdict verdict) {
         CommentRow before = discussion.require(id, discussion::canSeeUndeleted);
+        discussion.prepareResponse(before);
         RegisterUpdate approval = RegisterUpdate.change(
                 before.key(), Comment.approve(verdict.version().orElseThrow()));
-        shared.writer().write(request, responder, List.of(approval), result -> {
+        exchange.writer().write(request, exchange, List.of(approval), result -> {
             CommentRow row = after(before, result);
             verdict.requireApplicableTo(row.comment());
             if (row.comment().locked() || row.comment().awaitsVerdict()) {
@@ -191,17 +190,18 @@ final class ModerationRoutes {
             if (row.status().apparent() != CommentStatus.VISIBLE) {
                 CommentRequests.requireChanged(before, result);
             }
-            respond(responder, discussion, row);
+            respond(exchange, discussion, row);
         });
     }
 
     /** {@code PUT /v1/admin/comments/{id}/status}. */
-    void setStatusAsAdmin(Request request, Responder responder) {
+    private void setStatusAsAdmin(Request request, Exchange exchange) {
         String id = CommentRequests.id(request);
         Verdict verdict = Verdict.parse(request);
-        services.pool().run(responder, () -> {
-            Discussion discussion = Discussion.containing(reader, id).orElseThrow(ModerationRoutes::noSuchComment);
-            setStatus(request, responder, discussion, id, verdict);
+        services.pool().run(exchange, () -> {
+            Discussion discussion =
+                    Discussion.containing(exchange.reader(), id).orElseThrow(ModerationRoutes::noSuchComment);
+            setStatus(request, exchange, discussion, id, verdict);
         });
     }
 
@@ -209,8 +209,9 @@ final class ModerationRoutes {
         return new ServiceException(ErrorCode.NOT_FOUND, "no such comment");
     }
 
-    private void setStatus(Request request, Responder responder, Discussion discussion, String id, Verdict verdict) {
+    private void setStatus(Request request, Exchange exchange, Discussion discussion, String id, Verdict verdict) {
         CommentRow row = discussion.require(id, any -> true);
+        discussion.prepareResponse(row);
         List<String> reported = new CommentWrites(discussion).reportedVersions(row);
         String read = verdict.version().orElseThrow();
         boolean hasReadAll = read.equals(CommentWrites.reviewVersion(row, reported));
@@ -220,24 +221,24 @@ final class ModerationRoutes {
                 : verdict;
         applyVerdict(
                 request,
-                responder,
+                exchange,
                 discussion,
                 row,
-                withinRules(onText, discussion.post(), row),
+                withinRules(onText, discussion, row),
                 verdict.isRelease() ? List.of() : hasReadAll ? reported : List.of(read),
-                result -> respond(responder, discussion, after(row, result)));
+                result -> respond(exchange, discussion, after(row, result)));
     }
 
     /**
      * Approving a held comment only ends the hold. Otherwise a user could get past blocks and the rules of the post's
      * author by having a harmless text held on purpose.
      */
-    private Verdict withinRules(Verdict verdict, String post, CommentRow row) {
+    private Verdict withinRules(Verdict verdict, Discussion discussion, CommentRow row) {
         if (verdict.status() != CommentStatus.VISIBLE || row.status() != CommentStatus.PENDING) {
             return verdict;
         }
         Comment held = row.comment();
-        Discussion ofAuthor = new Discussion(reader, post, held.author(), Session.EMPTY);
+        Discussion ofAuthor = new Discussion(discussion.reader(), discussion.post(), held.author(), Session.EMPTY);
         CommentStatus status = rules.statusOf(ofAuthor, row.key(), held.replyTo(), held.text());
         return new Verdict(status, verdict.version(), false, verdict.isRelease());
     }
@@ -246,10 +247,9 @@ final class ModerationRoutes {
         return CommentRow.of(before.key(), result.register()).orElseThrow(Discussion::notFound);
     }
 
-    private void respond(Responder responder, Discussion discussion, CommentRow row) {
+    private void respond(Exchange exchange, Discussion discussion, CommentRow row) {
         services.respondFromDisk(
-                responder,
-                () -> CommentRequests.response(HttpResponseStatus.OK, discussion, row, discussion.session()));
+                exchange, () -> CommentRequests.response(HttpResponseStatus.OK, discussion, row, discussion.session()));
     }
 
     /**
@@ -260,7 +260,7 @@ final class ModerationRoutes {
      */
     private void applyVerdict(
             Request request,
-            Responder responder,
+            Exchange exchange,
             Discussion discussion,
             CommentRow row,
             Verdict verdict,
@@ -271,7 +271,7 @@ final class ModerationRoutes {
         // The cleanup omits what an earlier attempt has written, possibly without its second copy.
         RegisterUpdate write =
                 RegisterUpdate.change(row.key(), verdict.change()).afterAllWrites();
-        shared.writer().write(request, responder, List.of(write), result -> {
+        exchange.writer().write(request, exchange, List.of(write), result -> {
             Comment stored = after(row, result).comment();
             verdict.requireApplicableTo(stored);
             if (stored.status() != status || stored.locked() != verdict.locked()) {
@@ -283,18 +283,18 @@ final class ModerationRoutes {
             if (cleanup.isEmpty()) {
                 onDurable.accept(result);
             } else {
-                shared.writer().writeNow(request, responder, cleanup, cleaned -> onDurable.accept(result));
+                exchange.writer().writeNow(request, exchange, cleanup, cleaned -> onDurable.accept(result));
             }
         });
     }
 
     /** {@code POST /v1/posts/{post}/comments/{id}/reports}. */
-    void report(Request request, Responder responder) {
+    void report(Request request, Exchange exchange) {
         String user = services.credentials().requireAccount(request);
-        Discussion discussion = CommentRequests.discussion(shared, request, user);
+        Discussion discussion = exchange.discussion(user);
         String id = CommentRequests.id(request);
         String reason = reason(request);
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             CommentRow row = discussion.require(id, discussion::canReport);
             if (discussion.isWrittenByViewer(row)) {
                 throw new ServiceException(
@@ -303,23 +303,23 @@ final class ModerationRoutes {
             CommentWrites planner = new CommentWrites(discussion);
             boolean first = !planner.hasReported(row);
             List<RegisterUpdate> writes = planner.report(row, reason);
-            admission.admit(request, user);
-            shared.writer().write(request, responder, writes, result -> {
+            admission.admit(exchange, user);
+            exchange.writer().write(request, exchange, writes, result -> {
                 if (first) {
                     events.count(CommentEvent.REPORTED);
                 }
-                responder.respond(Responses.noContent());
+                exchange.respond(Responses.noContent());
             });
         });
     }
 
     /** {@code POST /v1/posts/{post}/comments/{id}/appeal}. */
-    void appeal(Request request, Responder responder) {
+    void appeal(Request request, Exchange exchange) {
         String user = services.credentials().requireAccount(request);
-        Discussion discussion = CommentRequests.discussion(shared, request, user);
+        Discussion discussion = exchange.discussion(user);
         String id = CommentRequests.id(request);
         String reason = reason(request);
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             CommentRow row = discussion.require(id, discussion::canSeeUndeleted);
             if (!discussion.isWrittenByViewer(row)) {
                 throw new ServiceException(ErrorCode.NOT_ALLOWED, "only its author can appeal a comment");
@@ -331,10 +331,11 @@ final class ModerationRoutes {
             if (state != AppealState.AVAILABLE) {
                 throw new ServiceException(ErrorCode.CONFLICT, "a comment can be appealed only once");
             }
-            admission.admit(request, user);
-            shared.writer().write(request, responder, new CommentWrites(discussion).report(row, reason), result -> {
+            discussion.prepareResponse(row);
+            admission.admit(exchange, user);
+            exchange.writer().write(request, exchange, new CommentWrites(discussion).report(row, reason), result -> {
                 events.count(CommentEvent.APPEALED);
-                respond(responder, discussion, row);
+                respond(exchange, discussion, row);
             });
         });
     }

@@ -13,7 +13,6 @@ import dev.likewise.node.feature.comments.Rankings.Entry;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.service.Responses;
@@ -116,9 +115,8 @@ final class PageRoutes {
     }
 
     /** {@code GET /v1/posts/{post}/comments}. */
-    void comments(Request request, Responder responder) {
-        Discussion discussion =
-                CommentRequests.discussion(shared, request, request.caller().user());
+    void comments(Request request, Exchange exchange) {
+        Discussion discussion = exchange.discussion(request.caller().user());
         String sort = Optional.ofNullable(request.query().text("sort")).orElse("top");
         if (!Set.of("top", "new", "old").contains(sort)) {
             throw ServiceException.field("sort", "sort: unknown value (expected: top, new, old)");
@@ -129,7 +127,7 @@ final class PageRoutes {
         Subject subject = Subject.comments(discussion.post());
         String list = sort + " comments " + discussion.post();
         Optional<Position> cursor = cursors.of(request, list, Position::read);
-        services.respondFromDisk(responder, () -> {
+        services.respondFromDisk(exchange, () -> {
             Freshness freshness = services.view().freshness();
             if (cursor.isEmpty() && sort.equals("top")) {
                 List<CommentRow> rows = ranked(discussion, limit, follows);
@@ -150,14 +148,13 @@ final class PageRoutes {
     }
 
     /** {@code GET /v1/posts/{post}/comments/{id}/replies}. */
-    void replies(Request request, Responder responder) {
-        Discussion discussion =
-                CommentRequests.discussion(shared, request, request.caller().user());
+    void replies(Request request, Exchange exchange) {
+        Discussion discussion = exchange.discussion(request.caller().user());
         String id = CommentRequests.id(request);
         int limit = Cursor.limit(request, REPLIES_PER_PAGE, LIMIT_MAX);
         String list = "replies " + id;
         Position from = cursors.of(request, list, Position::read).orElse(Position.START);
-        services.respondFromDisk(responder, () -> {
+        services.respondFromDisk(exchange, () -> {
             Freshness freshness = services.view().freshness();
             discussion.require(id, discussion::canSee);
             return chronologicalPage(
@@ -166,13 +163,12 @@ final class PageRoutes {
     }
 
     /** {@code GET /v1/posts/{post}/comments/{id}}. Moderators can read a comment of any status. */
-    void comment(Request request, Responder responder) {
-        Discussion discussion =
-                CommentRequests.discussion(shared, request, request.caller().user());
+    void comment(Request request, Exchange exchange) {
+        Discussion discussion = exchange.discussion(request.caller().user());
         String id = CommentRequests.id(request);
         boolean moderator = request.caller().scopes().contains(ModerationRoutes.SCOPE);
         services.respondFromDisk(
-                responder,
+                exchange,
                 () -> CommentRequests.response(
                         HttpResponseStatus.OK,
                         discussion,

@@ -2,12 +2,12 @@ package dev.likewise.node.feature.comments;
 
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.DerivedEntry;
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
+import dev.likewise.node.feature.comments.ModerationList.Position;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.store.ElementRow;
 import java.util.LinkedHashMap;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 
 /**
  * A list of the comments under all posts, for moderators. The store {@linkplain DerivedEntry derives} its entries from
@@ -26,8 +25,13 @@ import java.util.function.BiPredicate;
  * @param element the element of the entries
  */
 public record ReviewList(RegisterReader reader, Relation index, String element) {
-    /** The place of a comment in a list. */
-    public record Position(HybridTimestamp time, String id) {}
+
+    /** Receives the comments of a list. */
+    @FunctionalInterface
+    public interface Visitor {
+        /** Returns false if it wants no more comments. */
+        boolean visit(Position position, Discussion discussion, CommentRow row);
+    }
 
     /** Returns the comments that are waiting for a moderator, oldest first. */
     public static ReviewList queue(RegisterReader reader) {
@@ -49,17 +53,17 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
      * {@link Discussion#SCANNED_ROWS_MAX} entries.
      *
      * @param after the result of the previous call, or empty to begin
-     * @param visitor returns false if it wants no more comments
+     *
      * @return the last comment that was scanned; empty at the end of the list
      */
-    public Optional<Position> scan(Optional<Position> after, BiPredicate<Discussion, CommentRow> visitor) {
+    public Optional<Position> scan(Optional<Position> after, Visitor visitor) {
         Optional<ElementRow> start =
-                after.map(last -> ElementRow.of(new RegisterKey(new Subject(index, last.id), element), last.time));
+                after.map(last -> ElementRow.of(new RegisterKey(new Subject(index, last.id()), element), last.time()));
         List<ElementRow> entries = reader.rowsOf(element, index, start, Discussion.SCANNED_ROWS_MAX);
         // A comment has an entry for each of its texts, and those of the previous call's last comment are read again.
         Map<Position, Set<String>> posts = new LinkedHashMap<>();
         for (ElementRow entry : entries) {
-            posts.computeIfAbsent(new Position(entry.time(), entry.subject().id()), first -> new TreeSet<>())
+            posts.computeIfAbsent(Position.of(entry), first -> new TreeSet<>())
                     .add(entry.key().subject().ownerId());
         }
         after.ifPresent(posts::remove);
@@ -70,8 +74,8 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
             Position position = positions.get(scanned++);
             for (String post : posts.get(position)) {
                 Discussion discussion = new Discussion(reader, post, null, Session.EMPTY);
-                Optional<CommentRow> row = discussion.find(position.id).filter(this::isListed);
-                wanted &= row.isEmpty() || visitor.test(discussion, row.get());
+                Optional<CommentRow> row = discussion.find(position.id()).filter(this::isListed);
+                wanted &= row.isEmpty() || visitor.visit(position, discussion, row.get());
             }
         }
         boolean more = scanned < positions.size() || entries.size() == Discussion.SCANNED_ROWS_MAX;

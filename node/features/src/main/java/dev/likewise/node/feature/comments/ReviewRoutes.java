@@ -8,42 +8,28 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.CommentReport;
-import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReportedText;
 import dev.likewise.node.feature.comments.Discussion.AppealState;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
-import dev.likewise.node.feature.comments.ReviewList.Position;
+import dev.likewise.node.feature.comments.ModerationList.Position;
 import dev.likewise.node.host.Services;
-import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.json.Json;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.text.UnicodeText;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The routes that moderators read: the queue, recent comments and single comments, each with its reports. */
 final class ReviewRoutes {
-    private static final int PAGE_SIZE_DEFAULT = 20;
-
-    /** A page ends early once it has this size, because each comment may come with several reported texts. */
-    private static final int PAGE_BYTES = 512 << 10;
-
     /** The number of a comment's reports from which distinct reasons are collected. */
     private static final int REASONS_READ = 10;
 
     private final Services services;
-    private final RegisterReader reader;
-    private final Cursor cursors;
-
-    private record ReviewPage(List<ReviewedComment> comments, Optional<String> nextCursor) {}
 
     /**
      * @param reports does not count an appeal, and nor do the reasons
@@ -60,63 +46,32 @@ final class ReviewRoutes {
 
     ReviewRoutes(SharedServices shared) {
         this.services = shared.services();
-        this.reader = shared.reader();
-        this.cursors = new Cursor(services.view().cursorScope());
     }
 
-    /** {@code GET /v1/moderation/queue}. */
-    void queue(Request request, Responder responder) {
-        page(request, responder, ReviewList.queue(reader));
-    }
-
-    /** {@code GET /v1/moderation/comments}. */
-    void recent(Request request, Responder responder) {
-        page(
-                request,
-                responder,
-                request.query().text("author") != null
-                        ? ReviewList.writtenBy(reader, request.query().id("author"))
-                        : ReviewList.recent(reader));
-    }
-
-    private void page(Request request, Responder responder, ReviewList list) {
-        int limit = Cursor.limit(request, PAGE_SIZE_DEFAULT, PageRoutes.LIMIT_MAX);
-        String name = list.index().label() + " " + list.element();
-        Optional<Position> after = position(cursors, request, name);
-        services.respondFromDisk(responder, () -> {
-            List<ReviewedComment> page = new ArrayList<>();
-            int[] bytes = {0};
-            Optional<Position> last = list.scan(after, (discussion, row) -> {
-                ReviewedComment comment = withReports(discussion, row);
-                page.add(comment);
-                bytes[0] += Json.bytes(comment).length;
-                return page.size() < limit && bytes[0] < PAGE_BYTES;
-            });
-            return Responses.ok(
-                    Responses.PRIVATE, new ReviewPage(page, last.map(position -> cursor(cursors, name, position))));
+    /** Returns this cell's part of the queue or of the recent comments. Blocks. */
+    ModerationList.Part part(RegisterReader reader, ModerationList query) {
+        ReviewList list = query.route() == CommentRoute.LIST_QUEUE
+                ? ReviewList.queue(reader)
+                : query.author()
+                        .map(user -> ReviewList.writtenBy(reader, user))
+                        .orElseGet(() -> ReviewList.recent(reader));
+        List<ModerationList.Entry> page = new ArrayList<>();
+        int[] chars = {0};
+        Optional<Position> last = list.scan(query.after(), (position, discussion, row) -> {
+            String json = Json.text(withReports(discussion, row));
+            page.add(new ModerationList.Entry(position, json));
+            chars[0] += json.length();
+            return query.hasRoom(page.size(), chars[0]);
         });
-    }
-
-    /** Decodes the request's cursor; the inverse of {@link #cursor}. */
-    static Optional<Position> position(Cursor cursors, Request request, String list) {
-        return cursors.of(request, list, in -> new Position(new HybridTimestamp(in.getLong()), Cursor.id(in)));
-    }
-
-    static String cursor(Cursor cursors, String list, Position position) {
-        byte[] id = Ids.utf8(position.id());
-        return cursors.encode(
-                list,
-                ByteBuffer.allocate(Long.BYTES + id.length)
-                        .putLong(position.time().packed())
-                        .put(id)
-                        .array());
+        return new ModerationList.Part(page, last);
     }
 
     /** {@code GET /v1/moderation/comments/{id}}. */
-    void comment(Request request, Responder responder) {
+    void comment(Request request, Exchange exchange) {
         String id = CommentRequests.id(request);
-        services.respondFromDisk(responder, () -> {
-            Discussion discussion = Discussion.containing(reader, id).orElseThrow(ModerationRoutes::noSuchComment);
+        services.respondFromDisk(exchange, () -> {
+            Discussion discussion =
+                    Discussion.containing(exchange.reader(), id).orElseThrow(ModerationRoutes::noSuchComment);
             CommentRow row = discussion.find(id).orElseThrow(ModerationRoutes::noSuchComment);
             return Responses.ok(Responses.PRIVATE, withReports(discussion, row));
         });
@@ -124,6 +79,7 @@ final class ReviewRoutes {
 
     /** A deleted comment is shown with the author and the text that were reported, until its reports are closed. */
     private ReviewedComment withReports(Discussion discussion, CommentRow stored) {
+        RegisterReader reader = discussion.reader();
         List<ReportedText> copies = reader
                 .elementsAfter(stored.subjectIn(Relation.REPORTED_TEXT), "", CommentWrites.REPORTED_TEXTS_REVIEWED)
                 .stream()
@@ -167,9 +123,9 @@ final class ReviewRoutes {
                 appeal.filter(any -> discussion.appealState(row).equals(Optional.of(AppealState.PENDING)))
                         .map(CommentReport::reason),
                 !author.isEmpty()
-                        && Ban.inEffect(
-                                        reader.register(Ban.key(author)),
-                                        services.clock().instant())
+                        && reader.ifAvailable(() -> reader.register(Ban.key(author)))
+                                .flatMap(ban ->
+                                        Ban.inEffect(ban, services.clock().instant()))
                                 .isPresent());
     }
 }

@@ -23,6 +23,7 @@ import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.service.IdempotencyKeys;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.TapRoute;
@@ -46,7 +47,7 @@ import java.util.stream.Stream;
  */
 public final class WriteRoutes {
     /** With an author's id appended, the scope of that author's followers. */
-    public static final String FOLLOWER_SCOPE = "follows:";
+    private static final String FOLLOWER_SCOPE = "follows:";
 
     /**
      * A user's id keeps its time if that is at most this old. It covers the retries of a client that fails over, which
@@ -91,7 +92,12 @@ public final class WriteRoutes {
 
     /** A parsed request to add a comment. */
     private record NewComment(
-            Request request, Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {
+            Request request,
+            Exchange exchange,
+            Discussion discussion,
+            String text,
+            Optional<String> parent,
+            Predicate<String> follows) {
         /** Derives an id that is the same for every retry, but differs for any other user, post or parent. */
         String idFor(long millis, String sent) {
             return CommentIds.derive(millis, discussion.viewer(), discussion.post(), parent.orElse(""), sent);
@@ -127,35 +133,37 @@ public final class WriteRoutes {
     }
 
     /** {@code POST /v1/posts/{post}/comments}. */
-    void add(Request request, Responder responder) {
+    void add(Request request, Exchange exchange) {
         String user = services.credentials().requireAccount(request);
         CommentBody body = JsonBody.read(request.body(), CommentBody.class);
         NewComment newComment = new NewComment(
                 request,
-                CommentRequests.discussion(shared, request, user),
+                exchange,
+                exchange.discussion(user),
                 CommentText.commentText(TEXT, body.text()),
                 body.parent(),
-                follows(request, body.follower()));
+                follows(request, exchange.reader(), body.follower()));
         // Only the application may choose an id freely, because a user could take the id of another user's comment.
         boolean trusted = request.caller().has(Caller.POSTS_SCOPE);
         Optional<String> id = body.id();
         Optional<IdempotencyKey> key = TapRoute.idempotencyKey(request);
         if (id.isPresent() && trusted) {
-            services.pool().run(responder, () -> addIfAbsent(newComment, id.get(), Optional.empty(), responder));
+            services.pool().run(exchange, () -> addIfAbsent(newComment, id.get(), Optional.empty(), exchange));
         } else if (id.isPresent()) {
             claims.acquire(
                     new Claim(user, id.get()),
-                    responder,
+                    exchange,
                     releasing -> services.pool().run(releasing, () -> addByUsersId(newComment, id.get(), releasing)));
         } else if (key.isPresent()) {
             claims.acquire(
                     new Claim(user, key.get().high() + " " + key.get().low()),
-                    responder,
+                    exchange,
                     releasing -> services.pool().run(releasing, () -> addByKey(newComment, key.get(), releasing)));
         } else {
-            String made = CommentIds.generate(services.clock().instant());
+            String made = exchange.admittedId()
+                    .orElseGet(() -> CommentIds.generate(services.clock().instant()));
             services.pool()
-                    .run(responder, () -> add(newComment, newComment.afterParent(made), Optional.empty(), responder));
+                    .run(exchange, () -> add(newComment, newComment.afterParent(made), Optional.empty(), exchange));
         }
     }
 
@@ -163,7 +171,7 @@ public final class WriteRoutes {
      * Returns a test of whether the user follows an author. Besides the relation, the application can assert that
      * as a scope in the user's token, or as a flag in its own request. The test may block.
      */
-    private Predicate<String> follows(Request request, boolean asserted) {
+    private Predicate<String> follows(Request request, RegisterReader reader, boolean asserted) {
         if (asserted) {
             services.credentials().requireScope(request, Caller.POSTS_SCOPE);
         }
@@ -171,7 +179,7 @@ public final class WriteRoutes {
                 || request.caller().scopes().contains(FOLLOWER_SCOPE + author)
                 || (!author.isEmpty()
                         && shared.relations()
-                                .isFollower(shared.reader(), request.caller().user(), author));
+                                .isFollower(reader, request.caller().user(), author));
     }
 
     /**
@@ -182,13 +190,18 @@ public final class WriteRoutes {
         String derived = newComment.idFor(CommentIds.millis(sent), sent);
         String earlier = earlierAttempt(newComment, derived).orElseGet(() -> newComment.afterParent(derived));
         if (!respondIfPresent(newComment, earlier, responder)) {
-            long now = services.clock().millis();
+            long now = millisOf(newComment);
             long age = now - CommentIds.millis(sent);
             String id = age >= -ID_AHEAD_MAX_MILLIS && age <= ID_AGE_MAX_MILLIS
                     ? derived
                     : CommentIds.withTime(derived, now);
             add(newComment, newComment.afterParent(id), Optional.empty(), responder);
         }
+    }
+
+    /** Returns the time for a new id, which stays the same when a gateway repeats the request after admitting it. */
+    private long millisOf(NewComment newComment) {
+        return newComment.exchange().admittedId().map(CommentIds::millis).orElseGet(services.clock()::millis);
     }
 
     /** Finds an attempt whose time was replaced. The user's index lacks deleted comments, which a busy post buries. */
@@ -228,8 +241,7 @@ public final class WriteRoutes {
                                 TapOutcome.Effect.CHANGED,
                                 true,
                                 new Stamp(
-                                        HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(
-                                                services.clock().millis())),
+                                        HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(millisOf(newComment))),
                                         self),
                                 TapOutcome.COUNT_UNKNOWN)));
         if (idempotencyRecord.fingerprint() != fingerprint) {
@@ -261,6 +273,7 @@ public final class WriteRoutes {
     private boolean respondIfPresent(NewComment newComment, String id, Responder responder) {
         Optional<CommentRow> first = newComment.discussion().find(id);
         // The first attempt may not be durable yet. This no-op write completes once it is.
+        first.ifPresent(newComment.discussion()::prepareResponse);
         first.ifPresent(row ->
                 write(newComment, RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()), responder));
         return first.isPresent();
@@ -283,8 +296,11 @@ public final class WriteRoutes {
                 parent.filter(CommentRow::isReply).map(CommentRow::id).orElse(""),
                 text,
                 newComment.follows());
+        // The checks of the parent have already read the blocks that the response needs.
+        discussion.hidesCounts();
         admission.admitText(
                 newComment.request(),
+                newComment.exchange(),
                 draft,
                 responder,
                 status -> write(newComment, writes.add(id, parent, text, status).with(idempotencyRecord), responder));
@@ -304,7 +320,7 @@ public final class WriteRoutes {
 
     private void write(NewComment newComment, RegisterUpdate write, Responder responder) {
         Discussion discussion = newComment.discussion();
-        shared.writer().writeNow(newComment.request(), responder, List.of(write), result -> {
+        newComment.exchange().writer().writeNow(newComment.request(), responder, List.of(write), result -> {
             // The register is absent if the id's time is below the purge horizon.
             CommentRow row = CommentRow.of(write.key(), result.register()).orElseThrow(WriteRoutes::idTimeOutOfRange);
             if (row.status() != CommentStatus.DELETED && !discussion.isWrittenByViewer(row)) {
@@ -338,25 +354,26 @@ public final class WriteRoutes {
     }
 
     /** {@code PATCH /v1/posts/{post}/comments/{id}}. */
-    void edit(Request request, Responder responder) {
+    void edit(Request request, Exchange exchange) {
         String user = services.credentials().requireAccount(request);
-        Discussion discussion = CommentRequests.discussion(shared, request, user);
+        Discussion discussion = exchange.discussion(user);
         String id = CommentRequests.id(request);
         EditBody body = JsonBody.read(request.body(), EditBody.class);
         String text = CommentText.commentText(TEXT, body.text());
-        services.pool().run(responder, () -> {
+        services.pool().run(exchange, () -> {
             CommentRow row = discussion.require(
                     id, found -> discussion.isWrittenByViewer(found) || discussion.canSeeUndeleted(found));
             requireEditable(discussion, row);
             // An edit skips the follower check, which the comment has already passed.
             Draft draft = draft(discussion, row.key(), row.comment().replyTo(), text, author -> true);
-            admission.admitText(request, draft, responder, status -> {
+            discussion.prepareResponse(row);
+            admission.admitText(request, exchange, draft, exchange, status -> {
                 List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, text, status));
-                shared.writer().writeNow(request, responder, writes, result -> {
+                exchange.writer().writeNow(request, exchange, writes, result -> {
                     CommentRow edited = CommentRequests.requireChanged(row, result);
                     events.count(CommentEvent.EDITED);
                     services.respondFromDisk(
-                            responder,
+                            exchange,
                             () -> CommentRequests.response(
                                     HttpResponseStatus.OK, discussion, edited, discussion.session()));
                 });
@@ -385,20 +402,19 @@ public final class WriteRoutes {
      * {@code PUT} and {@code DELETE /v1/posts/{post}/comments/{id}/like}. An unlike does not require the comment to
      * exist.
      */
-    void like(Request request, Responder responder) {
-        Discussion discussion = CommentRequests.discussion(
-                shared, request, services.credentials().requireUser(request));
+    void like(Request request, Exchange exchange) {
+        Discussion discussion = exchange.discussion(services.credentials().requireUser(request));
         String id = CommentRequests.id(request);
         boolean like = request.method().equals(HttpMethod.PUT);
-        Runnable tap =
-                new TapRoute(shared, like).prepare(request, responder, Subject.likesOfComment(discussion.post(), id));
-        if (!like) {
-            tap.run();
-            return;
-        }
-        services.pool().run(responder, () -> {
-            discussion.require(id, discussion::canSeeUndeleted);
-            admission.requireNotBanned(discussion.viewer());
+        Runnable tap = new TapRoute(shared, like)
+                .prepare(request, exchange, Subject.likesOfComment(discussion.post(), id), discussion::hidesCounts);
+        services.pool().run(exchange, () -> {
+            if (like) {
+                discussion.require(id, discussion::canSeeUndeleted);
+                admission.requireNotBanned(exchange, discussion.viewer());
+            }
+            discussion.hidesCounts();
+            exchange.resolve();
             tap.run();
         });
     }

@@ -1,6 +1,7 @@
 package dev.likewise.node.feature.sample;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads.CountWatch;
@@ -31,7 +32,7 @@ public final class SampleFeature implements Feature, SampleExtra.Source {
     /** The internal route that returns one cell's candidates. */
     public static final String CANDIDATES = InternalRoutes.path("sample-candidates");
 
-    /** The internal route of the first cell that returns the samples. */
+    /** The internal route that returns the samples, if one cell has all users. */
     public static final String SAMPLES = InternalRoutes.path("samples");
 
     private static final HeaderBlock PROTOBUF = HeaderBlock.of("Content-Type", "application/x-protobuf");
@@ -62,8 +63,8 @@ public final class SampleFeature implements Feature, SampleExtra.Source {
         List<Optional<List<Liker>>> samples = IntStream.range(0, query.getPostsCount())
                 .mapToObj(sampler::choose)
                 .toList();
-        // Other cells cannot check blocks, so a request that bypasses the gateways only warms their cache.
-        return cell.range().contains(0) ? samples : SampleExtra.nobody(query);
+        // One of several cells cannot check blocks, so a request that bypasses the gateways only warms their cache.
+        return cell.range().isAll() ? samples : SampleExtra.nobody(query);
     }
 
     private String follows(SampleQuery query) {
@@ -77,10 +78,13 @@ public final class SampleFeature implements Feature, SampleExtra.Source {
 
     private SampleReply candidatesReply(SampleQuery query) {
         String follows = follows(query);
-        Sampler sampler = new Sampler(cache, shared.reader(), cell.range(), query, follows);
+        UserRange range = cell.range();
+        Sampler sampler = new Sampler(cache, shared.reader(), range, query, follows);
         SampleReply.Builder reply = SampleReply.newBuilder().setFollows(query.hasFollows() ? "" : follows);
         for (int i = 0; i < query.getPostsCount(); i++) {
-            reply.addPosts(toMessage(sampler.candidates(i)));
+            SampleLikers.Builder post = toMessage(sampler.candidates(i));
+            reply.addPosts(
+                    range.contains(UserRange.positionOf(query.getPosts(i))) ? post.setAuthor(sampler.author(i)) : post);
         }
         return reply.build();
     }

@@ -8,10 +8,10 @@ import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.service.Blocks;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.proto.SampleQuery;
-import dev.likewise.replication.proto.SampleReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** Executes one {@link SampleQuery} on a node. All methods may block. Not thread-safe. */
 public final class Sampler {
@@ -112,26 +112,49 @@ public final class Sampler {
         }
     }
 
+    /** Returns the author of the post at an index of the query, or "". Only the post's cell knows it. */
+    String author(int index) {
+        return cache.likersOf(query.getPosts(index)).author(reader::author);
+    }
+
+    /** Like the static {@link #choose}, on a node that has all users. */
+    Optional<List<Liker>> choose(int index) {
+        List<Liker> ranked = rank(query, index, candidates(index));
+        return choose(
+                query,
+                index,
+                ranked,
+                ranked.isEmpty() ? "" : author(index),
+                (user, liker) -> Blocks.exists(reader, user, liker));
+    }
+
+    /** Returns those of the candidates of all cells that {@link #choose} may consider, best first. */
+    public static List<Liker> rank(SampleQuery query, int index, List<Liker> candidates) {
+        List<Liker> ranked = new ArrayList<>(candidates);
+        ranked.sort(query.getHidden(index) ? Liker.OLDEST_FIRST : Liker.NEWEST_FIRST);
+        return query.getExhaustive() ? ranked : ranked.subList(0, Math.min(SIZE, ranked.size()));
+    }
+
     /**
-     * Chooses the sample of a post from the candidates of all cells. Only the first cell has the authors and the blocks
-     * that this needs.
+     * Chooses the sample of a post.
      *
+     * @param candidates a result of {@link #rank}
+     * @param author "" if the post has none
+     * @param hasBlocked tests whether the author or the viewer has blocked a candidate
      * @return empty if the post needs an exhaustive query
      */
-    Optional<List<Liker>> choose(int index) {
-        PostLikers post = cache.likersOf(query.getPosts(index));
+    public static Optional<List<Liker>> choose(
+            SampleQuery query,
+            int index,
+            List<Liker> candidates,
+            String author,
+            BiPredicate<String, String> hasBlocked) {
         boolean hidden = query.getHidden(index);
-        List<Liker> candidates = candidates(post, hidden);
-        for (SampleReply other : query.getOthersList()) {
-            other.getPosts(index).getLikersList().forEach(liker -> add(candidates, Liker.of(liker)));
-        }
-        candidates.sort(hidden ? Liker.OLDEST_FIRST : Liker.NEWEST_FIRST);
-
-        String author = candidates.isEmpty() ? "" : post.author(reader::author);
+        BiPredicate<String, Liker> blocks = (user, liker) -> !user.isEmpty() && hasBlocked.test(user, liker.user());
         List<Liker> sample = new ArrayList<>(SIZE);
         for (int i = 0; i < candidates.size() && sample.size() < SIZE; i++) {
             Liker liker = candidates.get(i);
-            if (!blocks(author, liker) && (hidden || !blocks(query.getViewer(), liker))) {
+            if (!blocks.test(author, liker) && (hidden || !blocks.test(query.getViewer(), liker))) {
                 sample.add(liker);
             } else if (!query.getExhaustive()) {
                 return Optional.empty();
@@ -140,12 +163,8 @@ public final class Sampler {
         if (hidden) {
             // A short sample would reveal the count, as would refilling it after each of the viewer's blocks.
             boolean isShort = sample.size() < SIZE;
-            sample.removeIf(liker -> isShort || blocks(query.getViewer(), liker));
+            sample.removeIf(liker -> isShort || blocks.test(query.getViewer(), liker));
         }
         return Optional.of(sample);
-    }
-
-    private boolean blocks(String user, Liker liker) {
-        return !user.isEmpty() && Blocks.exists(reader, user, liker.user());
     }
 }

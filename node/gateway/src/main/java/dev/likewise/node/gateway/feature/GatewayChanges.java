@@ -35,20 +35,19 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -61,19 +60,19 @@ import java.util.stream.Stream;
  */
 public final class GatewayChanges implements Feature {
     /**
-     * How long the feed stalls while the first cell is unavailable, before it continues without authors. Only the first
-     * cell stores the authors of posts, and a like without an author produces no notification.
+     * How long the feed stalls for the authors in an unavailable cell, before it continues without them. Only a post's
+     * cell stores its author, and a like without an author produces no notification. It covers the restart of a node,
+     * but no more, because the stall also delays the flags that hide counts.
      */
-    public static final Duration AUTHORS_TIMEOUT = Duration.ofMinutes(5);
+    public static final Duration AUTHORS_TIMEOUT = Duration.ofMinutes(1);
 
     private final Cells cells;
     private final Services services;
     private final LongSupplier nanos;
     private final ChangeStreams streams;
 
-    /** When the first cell stopped returning authors; empty while it is available. */
-    private final AtomicReference<OptionalLong> authorsUnavailableSinceNanos =
-            new AtomicReference<>(OptionalLong.empty());
+    /** When each cell that is unavailable stopped returning authors, by its name. */
+    private final Map<String, Long> unavailableSinceNanos = new ConcurrentHashMap<>();
 
     /** One cell's response. */
     private record Page(Cell cell, ForwardedReadResponse response) {
@@ -256,7 +255,7 @@ public final class GatewayChanges implements Feature {
         }
         Lines lines = query.of() == FeedContent.COUNTS
                 ? counts(map, cursor, pages, false)
-                : new Lines(changesOf(map, pages), cursor);
+                : new Lines(withAuthors(map, pages), cursor);
         boolean isBehind = !missing.isEmpty()
                 || pages.stream().anyMatch(page -> page.header(FeedQuery.BEHIND).isPresent());
         return new ChangesPage(
@@ -268,7 +267,7 @@ public final class GatewayChanges implements Feature {
             return uniformCursor(selected, after);
         }
         if (FeedCursor.isPart(after)) {
-            // The consumer has switched from a node to a gateway. The first cell rejects a cursor that it never issued.
+            // The consumer has switched from a node to a gateway. A cell rejects a cursor that it never issued.
             CellResponses.await(requestPage(
                     query, selected.get(0), FeedQuery.CHANGES + "?limit=1&slice=" + query.slice() + "&after=" + after));
             throw FeedQuery.gone("it was issued by a node, but this is a gateway");
@@ -297,49 +296,60 @@ public final class GatewayChanges implements Feature {
         return cursor.parts().get(cell.range().from());
     }
 
-    private byte[] changesOf(CellMap map, List<Page> pages) {
-        try {
-            byte[] lines = withAuthors(map, pages);
-            if (pages.get(0).cell().range().contains(0)) {
-                authorsUnavailableSinceNanos.set(OptionalLong.empty());
-            }
-            return lines;
-        } catch (ServiceException e) {
-            long now = nanos.getAsLong();
-            long since = authorsUnavailableSinceNanos
-                    .updateAndGet(old -> OptionalLong.of(old.orElse(now)))
-                    .getAsLong();
-            if (now - since < AUTHORS_TIMEOUT.toNanos() || !CellResponses.isUnavailable(e)) {
-                throw e;
-            }
-            return concatenate(pages);
-        }
-    }
-
-    /** Adds the authors that only the first cell knows. All other fields are kept, because a newer cell may add some. */
+    /**
+     * Adds the authors of the posts that are in another cell than their likes. All other fields are kept, because a newer
+     * cell may add some.
+     *
+     */
     private byte[] withAuthors(CellMap map, List<Page> pages) {
-        List<ObjectNode> lines =
-                pages.stream().flatMap(page -> page.lines(ObjectNode.class)).toList();
-        Cell first = map.cellOf(0);
-        Set<String> posts = lines.stream()
-                .filter(line -> line.has("post") && line.has("user"))
-                .filter(like -> !first.range()
-                        .contains(UserRange.positionOf(like.get("user").asText())))
-                .map(like -> like.get("post").asText())
-                .collect(Collectors.toSet());
+        List<ObjectNode> lines = new ArrayList<>();
+        Map<Cell, Set<String>> posts = new HashMap<>();
+        for (Page page : pages) {
+            unavailableSinceNanos.remove(page.cell().name());
+            page.lines(ObjectNode.class).forEach(line -> {
+                lines.add(line);
+                String post = line.path("post").asText();
+                Cell owner = map.cellOf(UserRange.positionOf(post));
+                if (line.has("post") && line.has("user") && !owner.equals(page.cell())) {
+                    posts.computeIfAbsent(owner, first -> new HashSet<>()).add(post);
+                }
+            });
+        }
         if (posts.isEmpty()) {
             return concatenate(pages);
         }
-        ForwardedRead call = InternalRoutes.call(ChangesFeature.AUTHORS, posts).build();
-        ByPost authors = InternalRoutes.read(CellResponses.await(cells.request(first, null, call)), ByPost.class);
-        authorsUnavailableSinceNanos.set(OptionalLong.empty());
+        Map<String, String> authors = new HashMap<>();
+        CellResponses.await(CellResponses.all(posts.entrySet().stream()
+                        .map(own -> authors(own.getKey(), own.getValue()))
+                        .toList()))
+                .forEach(authors::putAll);
         for (ObjectNode line : lines) {
-            String author = authors.posts().get(line.path("post").asText());
+            String author = line.has("user") ? authors.get(line.path("post").asText()) : null;
             if (author != null) {
                 line.put("post_author", author);
             }
         }
         return Json.lines(lines);
+    }
+
+    private CompletableFuture<Map<String, String>> authors(Cell cell, Set<String> posts) {
+        return cells.request(
+                        cell,
+                        null,
+                        InternalRoutes.call(ChangesFeature.AUTHORS, posts).build())
+                .thenApply(response -> {
+                    unavailableSinceNanos.remove(cell.name());
+                    return InternalRoutes.read(response, ByPost.class).posts();
+                })
+                .exceptionallyCompose(failure -> {
+                    long now = nanos.getAsLong();
+                    boolean omits = CellResponses.isUnavailable(failure)
+                            && now - unavailableSinceNanos.computeIfAbsent(cell.name(), first -> now)
+                                    >= AUTHORS_TIMEOUT.toNanos();
+                    return omits
+                            ? CompletableFuture.completedFuture(Map.of())
+                            : CompletableFuture.failedFuture(failure);
+                });
     }
 
     private static byte[] concatenate(List<Page> pages) {
@@ -401,7 +411,7 @@ public final class GatewayChanges implements Feature {
      * because the consumer will not receive those again. It may also include later ones, which the cell records in a
      * new cursor.
      *
-     * @param once whether to emit a post only for the first cell that has it, as an export requires
+     * @param once whether to emit a post for only one of the cells that have it, as an export requires
      */
     private Lines counts(CellMap map, FeedCursor cursor, List<Page> pages, boolean once) {
         Map<String, Set<Cell>> cellsByPost = new LinkedHashMap<>();

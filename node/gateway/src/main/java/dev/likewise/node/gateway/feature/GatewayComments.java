@@ -1,41 +1,62 @@
 package dev.likewise.node.gateway.feature;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.cells.link.InternalRoutes.ByPost;
 import dev.likewise.node.config.FeatureName;
+import dev.likewise.node.feature.comments.CommentIds;
+import dev.likewise.node.feature.comments.CommentLimits;
 import dev.likewise.node.feature.comments.CommentRoute;
 import dev.likewise.node.feature.comments.CommentsFeature;
+import dev.likewise.node.feature.comments.ModerationList;
 import dev.likewise.node.feature.comments.WriteRoutes;
 import dev.likewise.node.gateway.CellResponses;
 import dev.likewise.node.gateway.Cells;
 import dev.likewise.node.gateway.FetchedValues;
+import dev.likewise.node.gateway.RemoteRegisters;
 import dev.likewise.node.host.Feature;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.limit.RateLimits;
+import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.JsonBody;
+import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.service.PostExtra;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SessionToken;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.service.TapRoute;
-import dev.likewise.node.service.Visibility;
+import dev.likewise.replication.proto.CommentCharge;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Comments and moderation on a gateway. All their data lives in the first cell, so a node of that cell runs the route,
- * including admission, and the gateway relays its response. Thread-safe.
+ * Comments and moderation on a gateway. A node of the cell that has the post or the user runs the route, in one or more
+ * {@link Attempts}. The gateway applies the {@link CommentLimits}, and merges the moderators' lists. Thread-safe.
  */
 public final class GatewayComments implements Feature, PostExtra {
     /** The approximate memory of the previews of one post. */
@@ -45,17 +66,28 @@ public final class GatewayComments implements Feature, PostExtra {
     private final SharedServices shared;
     private final Services services;
     private final RateLimits rates;
+    private final CommentLimits limits;
+    private final Cursor cursors;
+
+    private record Reviewed(String post) {}
 
     public GatewayComments(Cells cells, SharedServices shared) {
         this.shared = shared;
         this.services = shared.services();
         this.cells = cells;
         this.rates = services.rates();
+        this.limits = new CommentLimits(services);
+        this.cursors = new Cursor(services.view().cursorScope());
     }
 
     @Override
     public List<RouteSpec> routes() {
-        return CommentRoute.table(route -> (request, responder) -> relay(route, request, responder));
+        return CommentRoute.table(this::route);
+    }
+
+    @Override
+    public List<RouteSpec> adminRoutes() {
+        return CommentRoute.adminTable(this::route);
     }
 
     @Override
@@ -73,47 +105,145 @@ public final class GatewayComments implements Feature, PostExtra {
         return CommentsFeature.PREVIEWS_MAX;
     }
 
-    /**
-     * Relays a request. If the response to a write is lost, the client receives 503, because {@link Cells#requestWrite} does
-     * not resend it.
-     */
-    private void relay(CommentRoute route, Request request, Responder responder) {
-        String user = request.caller().user();
-        // Check credentials here, because the node may identify users differently and would request the wrong ones.
-        boolean needsUser = !request.isSafe() || !request.hasPath("post");
-        if (needsUser && services.credentials().areMissing(request)) {
-            throw services.credentials().missing();
-        }
-        boolean dependsOnKey = dependsOnKey(route, request);
-        shared.reader().run(responder, reader -> {
-            ForwardedRead.Builder call =
-                    request.toCell(rates.clientOf(request)).setHidesCounts(mayHideCounts(reader, user));
-            if (route == CommentRoute.ADD) {
-                followedAuthor(request, reader)
-                        .ifPresent(author -> call.addScopes(WriteRoutes.FOLLOWER_SCOPE + author));
+    private Route route(CommentRoute route) {
+        return (request, responder) -> {
+            // Check credentials here, because the node may identify users differently and would request the wrong ones.
+            boolean needsUser = !request.isSafe() || !request.hasPath("post");
+            if (needsUser && services.credentials().areMissing(request)) {
+                throw services.credentials().missing();
             }
-            CompletableFuture<Response> response = CellResponses.traced(request.context(), span -> {
-                call.setOrigin(span.toOrigin());
-                return request.isSafe()
-                        ? callFirstCell(user, call).thenApply(Response::of)
-                        : cells.withMap(map -> cells.requestWrite(map.cellOf(0), user, call.build(), dependsOnKey));
-            });
-            CellResponses.relay(response, responder);
+            route.requireScope(request, services.credentials());
+            CellResponses.relay(
+                    CellResponses.traced(request.context(), span -> {
+                        ForwardedRead.Builder call =
+                                request.toCell(rates.clientOf(request)).setOrigin(span.toOrigin());
+                        return dispatch(route, request, responder, call);
+                    }),
+                    responder);
+        };
+    }
+
+    /** The paths of the admin port are replaced by those of the public port, which is the only one that gateways reach. */
+    private CompletableFuture<Response> dispatch(
+            CommentRoute route, Request request, Responder responder, ForwardedRead.Builder call) {
+        if (route.isModerationList()) {
+            return list(ModerationList.of(route, request, cursors), call.getClient());
+        }
+        if (request.hasPath("post")) {
+            return relay(request.pathText("post"), route, request, responder, call);
+        }
+        if (request.hasPath("account")) {
+            String account = request.pathId("account");
+            return relay(account, route, request, responder, call.setTarget(route.path(account)));
+        }
+        if (!request.hasPath("id")) {
+            return relay(Objects.requireNonNullElse(request.caller().user(), ""), route, request, responder, call);
+        }
+        String id = CommentIds.check("id", request.pathText("id"));
+        CompletableFuture<ForwardedReadResponse> review = review(id, call.clone());
+        return route == CommentRoute.REVIEW
+                ? review.thenApply(Response::of)
+                : review.thenCompose(found -> {
+                    String post = InternalRoutes.read(found, Reviewed.class).post();
+                    return relay(post, route, request, responder, call.setTarget(route.path(post, id)));
+                });
+    }
+
+    /**
+     * Relays a request to the cell of a post or a user. If the response to a write is lost, the client receives 503,
+     * because {@link Cells#execute} does not resend it.
+     */
+    private CompletableFuture<Response> relay(
+            String owner, CommentRoute route, Request request, Responder responder, ForwardedRead.Builder call) {
+        String user = request.caller().user();
+        boolean dependsOnKey = dependsOnKey(route, request);
+        AtomicReference<ReplicaId> node = new AtomicReference<>();
+        return new Attempts(
+                        attempt -> {
+                            ForwardedRead sent = call.setAttempt(attempt).build();
+                            return cells.withMap(map -> cells.execute(
+                                            map.cellOf(UserRange.positionOf(owner)), user, sent, dependsOnKey))
+                                    .thenApply(executed -> {
+                                        node.set(executed.node());
+                                        return executed.response();
+                                    });
+                        },
+                        keys -> RemoteRegisters.read(cells, user, keys),
+                        write -> charge(request, responder, write))
+                .run()
+                .thenApply(response -> request.isSafe()
+                        ? Response.of(response)
+                        : Response.of(response).executedBy(node.get()));
+    }
+
+    private CompletableFuture<Boolean> charge(Request request, Responder responder, CommentCharge write) {
+        CompletableFuture<Boolean> isDuplicate = new CompletableFuture<>();
+        services.pool()
+                .run(
+                        responder.onRejection(isDuplicate::completeExceptionally),
+                        () -> isDuplicate.complete(limits.charge(request, write)));
+        return isDuplicate;
+    }
+
+    /** Runs a read in one cell, and returns empty if that is unreachable. Call it within {@link Cells#withMap}. */
+    private CompletableFuture<Optional<ForwardedReadResponse>> read(Cell cell, String user, ForwardedRead call) {
+        return CellResponses.ifAvailable(new Attempts(
+                        attempt -> cells.request(
+                                cell, user, call.toBuilder().setAttempt(attempt).build()),
+                        keys -> RemoteRegisters.read(cells, user, keys),
+                        write -> CompletableFuture.failedFuture(new IllegalStateException("a read is never charged")))
+                .run());
+    }
+
+    private CompletableFuture<Response> list(ModerationList query, ByteString client) {
+        ForwardedRead call = InternalRoutes.call(CommentsFeature.LIST_PART, query)
+                .setClient(client)
+                .build();
+        return cells.withMap(map -> CellResponses.all(
+                        map.cells().stream().map(cell -> read(cell, null, call)).toList())
+                .thenApply(responses -> {
+                    List<ModerationList.Part> parts = responses.stream()
+                            .flatMap(Optional::stream)
+                            .map(response -> InternalRoutes.read(response, ModerationList.Part.class))
+                            .toList();
+                    if (parts.isEmpty()) {
+                        throw new ServiceException(ErrorCode.NOT_READABLE, "no cell is available");
+                    }
+                    List<String> missing = IntStream.range(0, responses.size())
+                            .filter(i -> responses.get(i).isEmpty())
+                            .mapToObj(i -> map.cells().get(i).name())
+                            .toList();
+                    return query.respond(parts, missing, cursors);
+                }));
+    }
+
+    /** Asks every cell for a comment. It is missing only if all of them say so. */
+    private CompletableFuture<ForwardedReadResponse> review(String id, ForwardedRead.Builder asModerator) {
+        ForwardedRead call = asModerator
+                .setMethod(HttpMethod.GET.name())
+                .setTarget(CommentRoute.REVIEW.path(id))
+                .clearBody()
+                .build();
+        return cells.withMap(map -> {
+            List<CompletableFuture<Optional<ForwardedReadResponse>>> reads =
+                    map.cells().stream().map(cell -> read(cell, null, call)).toList();
+            return CellResponses.all(
+                            reads.stream().map(GatewayComments::unlessNotFound).toList())
+                    .thenApply(found -> found.stream()
+                            .flatMap(Optional::stream)
+                            .findFirst()
+                            .orElseThrow(() -> reads.stream().allMatch(CompletableFuture::isCompletedExceptionally)
+                                    ? new ServiceException(ErrorCode.NOT_FOUND, "no such comment")
+                                    : new ServiceException(
+                                            ErrorCode.NOT_READABLE,
+                                            "the comment may be in a cell that is unavailable")));
         });
     }
 
-    /** Comments stay available while the viewer's cell is not, but without the counts that the viewer may hide. */
-    private static boolean mayHideCounts(RegisterReader reader, String user) {
-        return reader.ifAvailable(() -> Visibility.hidesAllCounts(reader, user)).orElse(true);
-    }
-
-    /** Returns the post's author if the user follows them. The first cell may not have that follow. */
-    private Optional<String> followedAuthor(Request request, RegisterReader reader) {
-        String user = request.caller().user();
-        return user != null && shared.relations().follows().isPresent()
-                ? reader.author(request.pathId("post"))
-                        .filter(author -> shared.relations().isFollower(reader, user, author))
-                : Optional.empty();
+    private static <T> CompletableFuture<Optional<T>> unlessNotFound(CompletableFuture<Optional<T>> read) {
+        return read.exceptionallyCompose(failure -> CellResponses.is(failure, ErrorCode.NOT_FOUND)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
     }
 
     /** Returns whether only its idempotency record makes a retry of a write safe. Most routes ignore the key. */
@@ -131,24 +261,42 @@ public final class GatewayComments implements Feature, PostExtra {
 
     @Override
     public Appender read(RegisterReader reader, List<String> posts, String user, Session session, Client client) {
-        ForwardedRead.Builder call =
-                InternalRoutes.call(CommentsFeature.PREVIEWS, posts).setClient(ByteString.copyFrom(client.address()));
-        if (user != null) {
-            call.setSession(SessionToken.encode(user, session)).setHidesCounts(mayHideCounts(reader, user));
-        }
         long bytes = (long) posts.size() * PREVIEW_BYTES;
-        ByPost previews = FetchedValues.of(reader.reads())
-                .await(
-                        this,
-                        bytes,
-                        result -> bytes,
-                        () -> callFirstCell(user, call)
-                                .thenApply(response -> InternalRoutes.read(response, ByPost.class)));
-        return (json, index, hidden) -> json.raw(Ids.utf8(previews.posts().get(posts.get(index))));
+        FetchedValues values = FetchedValues.of(reader.reads());
+        Map<String, String> previews = values.await(
+                this, bytes, result -> bytes, () -> cells.withMap(map -> previews(map, posts, user, session, client)));
+        if (!previews.keySet().containsAll(posts)) {
+            values.markPartial();
+        }
+        return new Appender() {
+            @Override
+            public boolean isAvailable(int index) {
+                return previews.containsKey(posts.get(index));
+            }
+
+            @Override
+            public void append(JsonBytes json, int index, boolean hidden) {
+                json.raw(Ids.utf8(previews.get(posts.get(index))));
+            }
+        };
     }
 
-    private CompletableFuture<ForwardedReadResponse> callFirstCell(String user, ForwardedRead.Builder call) {
-        ForwardedRead http = call.build();
-        return cells.withMap(map -> cells.request(map.cellOf(0), user, http));
+    /** Returns the members for each post whose preview needs no unreachable cell. */
+    private CompletableFuture<Map<String, String>> previews(
+            CellMap map, List<String> posts, String user, Session session, Client client) {
+        Map<String, String> previews = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        posts.stream()
+                .collect(Collectors.groupingBy(post -> map.cellOf(UserRange.positionOf(post))))
+                .forEach((cell, own) -> {
+                    ForwardedRead call = InternalRoutes.call(CommentsFeature.PREVIEWS, own)
+                            .setClient(ByteString.copyFrom(client.address()))
+                            .setSession(user == null ? "" : SessionToken.encode(user, session))
+                            .build();
+                    calls.add(read(cell, user, call)
+                            .thenAccept(response -> response.ifPresent(found -> previews.putAll(
+                                    InternalRoutes.read(found, ByPost.class).posts()))));
+                });
+        return CellResponses.all(calls).thenApply(done -> previews);
     }
 }

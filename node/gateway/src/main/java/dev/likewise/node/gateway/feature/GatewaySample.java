@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.budget.Client;
@@ -14,6 +15,8 @@ import dev.likewise.node.feature.sample.Sampler;
 import dev.likewise.node.gateway.CellResponses;
 import dev.likewise.node.gateway.Cells;
 import dev.likewise.node.gateway.FetchedValues;
+import dev.likewise.node.gateway.RemoteRegisters;
+import dev.likewise.node.service.Blocks;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
@@ -26,11 +29,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Samples of likers on a gateway, which caches nothing about them. It calls the viewer's cell first if it needs the
- * follows, then the other cells, and the first cell last, which has the blocks and chooses among all candidates.
+ * follows, then the other cells for their candidates, and finally those that have the blocks of the authors and the viewer.
+ * A single cell does all this in one call.
  *
  * <p>Counts are still shown while a cell is unavailable, so a sample then omits what it cannot read or check instead of
  * failing the page. The same applies to a cell that has disabled samples, because lists of likers use them too.
@@ -59,40 +67,86 @@ public final class GatewaySample implements SampleExtra.Source {
                 query,
                 cells.map().cells().size() * bytesPerCell,
                 samples -> bytesPerRank * Sampler.SIZE,
-                () -> cells.withMap(map -> fetch(map, query, new Asker(client, values)))
-                        .thenApply(GatewaySample::decode));
+                () -> cells.withMap(map -> fetch(map, query, new Asker(client, values))));
     }
 
-    private CompletableFuture<SampleReply> fetch(CellMap map, SampleQuery query, Asker asker) {
-        Cell first = map.cellOf(0);
-        List<Cell> others = new ArrayList<>(map.cells());
-        others.remove(first);
-        if (query.hasFollows() || others.isEmpty()) {
-            return choose(first, others, query, List.of(), asker);
+    private CompletableFuture<List<Optional<List<Liker>>>> fetch(CellMap map, SampleQuery query, Asker asker) {
+        if (map.cells().size() == 1) {
+            return call(map.cells().get(0), SampleFeature.SAMPLES, query, asker).thenApply(GatewaySample::decode);
+        }
+        if (query.hasFollows()) {
+            return candidates(map.cells().stream(), query, asker).thenCompose(replies -> choose(query, replies, asker));
         }
         Cell own = map.cellOf(UserRange.positionOf(query.getViewer()));
-        boolean isOther = others.remove(own);
-        SampleQuery forOwn =
-                isOther ? query : query.toBuilder().clearPosts().clearHidden().build();
-        return call(own, SampleFeature.CANDIDATES, forOwn, asker)
-                .thenCompose(reply -> choose(
-                        first,
-                        others,
-                        query.toBuilder().setFollows(reply.getFollows()).build(),
-                        isOther ? List.of(reply.toBuilder().clearFollows().build()) : List.of(),
-                        asker));
+        return call(own, SampleFeature.CANDIDATES, query, asker)
+                .thenCompose(first -> candidates(
+                                map.cells().stream().filter(cell -> !cell.equals(own)),
+                                query.toBuilder().setFollows(first.getFollows()).build(),
+                                asker)
+                        .thenCompose(others -> choose(
+                                query,
+                                Stream.concat(Stream.of(first), others.stream()).toList(),
+                                asker)));
     }
 
-    private CompletableFuture<SampleReply> choose(
-            Cell first, List<Cell> remaining, SampleQuery query, List<SampleReply> received, Asker asker) {
-        return CellResponses.all(remaining.stream()
-                        .map(cell -> call(cell, SampleFeature.CANDIDATES, query, asker))
-                        .toList())
-                .thenApply(replies -> query.toBuilder()
-                        .addAllOthers(received)
-                        .addAllOthers(replies)
-                        .build())
-                .thenCompose(complete -> call(first, SampleFeature.SAMPLES, complete, asker));
+    private CompletableFuture<List<SampleReply>> candidates(Stream<Cell> asked, SampleQuery query, Asker asker) {
+        return CellResponses.all(asked.map(cell -> call(cell, SampleFeature.CANDIDATES, query, asker))
+                .toList());
+    }
+
+    /** The candidates of a post from all cells. There are none if its cell is unavailable, because its author is unknown. */
+    private record Candidates(String author, List<Liker> ranked) {
+        static Candidates of(SampleQuery query, int index, List<SampleReply> replies) {
+            List<SampleLikers> parts =
+                    replies.stream().map(reply -> reply.getPosts(index)).toList();
+            List<Liker> all = parts.stream()
+                    .flatMap(part -> part.getLikersList().stream())
+                    .map(Liker::of)
+                    .toList();
+            return parts.stream()
+                    .filter(SampleLikers::hasAuthor)
+                    .findFirst()
+                    .map(part -> new Candidates(part.getAuthor(), Sampler.rank(query, index, all)))
+                    .orElse(new Candidates("", List.of()));
+        }
+
+        List<RegisterKey> blocks(String viewer) {
+            return Stream.of(author, viewer)
+                    .filter(user -> !user.isEmpty())
+                    .flatMap(user -> ranked.stream().map(liker -> Blocks.key(user, liker.user())))
+                    .toList();
+        }
+    }
+
+    private CompletableFuture<List<Optional<List<Liker>>>> choose(
+            SampleQuery query, List<SampleReply> replies, Asker asker) {
+        List<Candidates> posts = IntStream.range(0, query.getPostsCount())
+                .mapToObj(index -> Candidates.of(query, index, replies))
+                .toList();
+        Set<RegisterKey> keys = posts.stream()
+                .flatMap(post -> post.blocks(query.getViewer()).stream())
+                .collect(Collectors.toSet());
+        return RemoteRegisters.read(cells, viewerOf(query), keys).thenApply(blocks -> {
+            List<Optional<List<Liker>>> samples = new ArrayList<>();
+            for (Candidates post : posts) {
+                if (blocks.keySet().containsAll(post.blocks(query.getViewer()))) {
+                    samples.add(Sampler.choose(
+                            query,
+                            samples.size(),
+                            post.ranked(),
+                            post.author(),
+                            (user, liker) -> blocks.get(Blocks.key(user, liker)).present()));
+                } else {
+                    asker.values().markPartial();
+                    samples.add(Optional.of(List.of()));
+                }
+            }
+            return samples;
+        });
+    }
+
+    private static String viewerOf(SampleQuery query) {
+        return query.getViewer().isEmpty() ? null : query.getViewer();
     }
 
     private CompletableFuture<SampleReply> call(Cell cell, String path, SampleQuery query, Asker asker) {
@@ -102,7 +156,7 @@ public final class GatewaySample implements SampleExtra.Source {
                 .setClient(ByteString.copyFrom(asker.client().address()))
                 .setBody(query.toByteString())
                 .build();
-        return cells.request(cell, query.getViewer().isEmpty() ? null : query.getViewer(), read)
+        return cells.request(cell, viewerOf(query), read)
                 .thenApply(GatewaySample::parse)
                 .exceptionallyCompose(failure -> {
                     if (!CellResponses.isUnavailable(failure)

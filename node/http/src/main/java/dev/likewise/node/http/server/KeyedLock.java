@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.api.Requester;
+import dev.likewise.node.api.ServiceException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,16 @@ public final class KeyedLock<K> {
         @Override
         public void respond(Response response) {
             delegate.respond(response);
+            releaseOnce();
+        }
+
+        @Override
+        public void reject(ServiceException problem) {
+            delegate.reject(problem);
+            releaseOnce();
+        }
+
+        private void releaseOnce() {
             if (released.compareAndSet(false, true)) {
                 release.run();
             }

@@ -5,6 +5,7 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.telemetry.RequestContext;
+import dev.likewise.replication.proto.Attempt;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -54,7 +55,7 @@ public final class Request {
     private volatile Object auditDetails;
     private volatile Runnable auditWriter = () -> {};
     private boolean forwarded;
-    private boolean hidesCounts;
+    private Attempt attempt;
     private long begun = System.nanoTime();
 
     Request(
@@ -222,16 +223,14 @@ public final class Request {
         return forwarded;
     }
 
-    /**
-     * Returns whether a gateway reported that the user hides all counts. This cell may not hold the user's settings.
-     */
-    public boolean hidesCounts() {
-        return hidesCounts;
+    /** Returns what a gateway has found out in other cells, or empty unless it repeats this request on demand. */
+    public Optional<Attempt> attempt() {
+        return Optional.ofNullable(attempt);
     }
 
     void setForwarded(ForwardedRead sent) {
         forwarded = true;
-        hidesCounts = sent.getHidesCounts();
+        attempt = sent.hasAttempt() ? sent.getAttempt() : null;
         body = sent.getBody().toByteArray();
     }
 

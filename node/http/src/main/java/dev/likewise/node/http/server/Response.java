@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.json.Json;
+import dev.likewise.replication.proto.Assumptions;
 import dev.likewise.replication.proto.ForwardedReadResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class Response {
     private WebSocket socket;
     private ShedReason shed;
     private ReplicaId executedBy;
+    private Assumptions assumptions;
 
     private Response(HttpResponseStatus status, HeaderBlock fixed, byte[] body, int length) {
         this.status = status;
@@ -76,12 +78,18 @@ public final class Response {
 
     /** Converts this response for the sibling that forwarded the request. It must not be streamed. */
     public ForwardedReadResponse toForward() {
-        return ForwardedReadResponse.newBuilder()
+        ForwardedReadResponse.Builder sent = ForwardedReadResponse.newBuilder()
                 .setStatus(status.code())
                 .addAllHeaders(fixed.toStrings())
                 .addAllHeaders(extra)
-                .setBody(ByteString.copyFrom(body, 0, length))
-                .build();
+                .setBody(ByteString.copyFrom(body, 0, length));
+        return (assumptions == null ? sent : sent.setAssumptions(assumptions)).build();
+    }
+
+    /** Makes this response to a gateway's {@link Request#attempt} depend on what the gateway finds in other cells. */
+    public Response assuming(Assumptions unverified) {
+        assumptions = unverified;
+        return this;
     }
 
     /**

@@ -105,6 +105,7 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
                 case REQUEST -> request(late);
                 case READ -> read();
                 case ELEMENTS -> fromDisk(() -> elements(reads(), call.getElements()));
+                case REGISTERS -> registers();
                 case ROWS -> fromDisk(() -> rows(reads(), call.getRows()));
                 case IDEMPOTENCY_RECORD -> fromDisk(this::idempotencyRecord);
                 case SUBSCRIBE -> follow();
@@ -211,6 +212,23 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
             CallReply.Builder reply = CallReply.newBuilder();
             registers.forEach(stored -> reply.addRegisters(CellFrames.bytes(stored.register())));
             return withParts(reply, reads, subjects, mayBlock);
+        });
+    }
+
+    private void registers() {
+        List<RegisterKey> keys =
+                call.getRegisters().getKeysList().stream().map(CellFrames::key).toList();
+        keys.forEach(key -> requireOfUsers(key.subject().relation()));
+        fromMemoryFirst(mayBlock -> {
+            // A long list would delay the other calls of the link.
+            List<StoredRegister> found =
+                    mayBlock || keys.size() <= ROWS_MAX ? GatewayLinks.registers(reads(), keys, mayBlock) : null;
+            return found == null
+                    ? null
+                    : CallReply.newBuilder()
+                            .addAllRegisters(found.stream()
+                                    .map(stored -> CellFrames.bytes(stored.register()))
+                                    .toList());
         });
     }
 
@@ -348,16 +366,9 @@ final class GatewayCall implements GatewayWrites.ReplyChannel, Responder {
         requireOfUsers(subject.relation());
         int max = Math.min(ROWS_MAX, Math.max(1, call.getMax()));
         CallReply.Builder reply = CallReply.newBuilder();
-        for (PresentElement found : call.getAmongCount() > 0
-                ? reads.elementsAmong(
-                        subject,
-                        call.getAmongList().stream()
-                                .limit(ROWS_MAX)
-                                .map(id -> Ids.check("element", id))
-                                .toList())
-                : call.getBackwards()
-                        ? reads.elementsBefore(subject, call.getAfter(), max)
-                        : reads.elementsAfter(subject, call.getAfter(), max)) {
+        for (PresentElement found : call.getBackwards()
+                ? reads.elementsBefore(subject, call.getAfter(), max)
+                : reads.elementsAfter(subject, call.getAfter(), max)) {
             reply.addElements(found.element()).addRegisters(CellFrames.bytes(found.register()));
         }
         return reply;

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The routes that read the counts of posts, and whether the user likes them.
@@ -117,6 +118,7 @@ final class CountRoutes {
         private final Boolean[] hidden;
         private final boolean[] mayBeHidden;
         private final List<PostExtra.Appender> extras = new ArrayList<>();
+        private final List<String> extraNames = new ArrayList<>();
 
         /** What all posts lack, because a cell is unreachable. */
         private final List<String> unavailable = new ArrayList<>();
@@ -142,7 +144,10 @@ final class CountRoutes {
                             reader, Subject.post(posts.get(i)), ownLikes.isEmpty() ? null : ownLikes.get(i)));
             for (PostExtra extra : with) {
                 read(reader, extra.name(), () -> extra.read(reader, posts, user, session, client))
-                        .ifPresent(extras::add);
+                        .ifPresent(appender -> {
+                            extras.add(appender);
+                            extraNames.add(extra.name());
+                        });
             }
             // The flags are read last, so that any number that is shown was read before its post was hidden.
             Optional<boolean[]> flags = reader.ifAvailable(() -> Visibility.areHidden(reader, posts, user));
@@ -167,7 +172,14 @@ final class CountRoutes {
         }
 
         void appendCount(JsonBytes json, int index) {
-            CountReading.append(json, counts[index], hidden[index], unavailable);
+            List<String> lacking = unavailable;
+            for (int extra = 0; extra < extras.size(); extra++) {
+                if (!extras.get(extra).isAvailable(index)) {
+                    lacking = Stream.concat(lacking.stream(), Stream.of(extraNames.get(extra)))
+                            .toList();
+                }
+            }
+            CountReading.append(json, counts[index], hidden[index], lacking);
         }
 
         void appendLiked(JsonBytes json, int index) {
@@ -178,7 +190,9 @@ final class CountRoutes {
 
         void appendExtras(JsonBytes json, int index) {
             for (int extra = 0; extra < extras.size(); extra++) {
-                extras.get(extra).append(json, index, mayBeHidden[index]);
+                if (extras.get(extra).isAvailable(index)) {
+                    extras.get(extra).append(json, index, mayBeHidden[index]);
+                }
             }
         }
     }

@@ -339,11 +339,8 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
 
     private String describeLoss(UserRange kept) {
         return "this node has no data that cell " + name
-                + " had before, so all likes, relations and settings of its users would be gone."
-                + (kept.from() == 0
-                        ? " As the first cell, it also held the comments, blocks, base counts and post settings of"
-                                + " all users, so every hidden count would become public."
-                        : "")
+                + " had before, so all likes, blocks, bans and settings of its users would be gone, and so would the comments,"
+                + " base counts and settings of its posts. Their hidden counts would become public."
                 + " Restore a backup or import the archive first, or use --allow-empty";
     }
 

@@ -82,7 +82,7 @@ public enum Console {
     private List<RouteSpec> load() {
         List<RouteSpec> routes = new ArrayList<>();
         routes.add(route("/", Media.HTML, page(BASE, name().toLowerCase(Locale.ROOT), "")));
-        if (this == OPERATOR) {
+        if (this == OPERATOR || this == GATEWAY) {
             routes.add(route("/moderation", Media.HTML, page(BASE, "moderation", "")));
         }
         routes.addAll(runbooksAndFiles(BASE, FILES));

@@ -238,8 +238,10 @@ class SplitTest {
         awaitSplitFinished("quiet", "busy");
         assertThat(nodes.values()).map(node -> node.view().self()).containsExactlyInAnyOrderElementsOf(replicas);
         assertThat(expected("busy", nodes.get("eu-b").cell().range())).isPositive();
-        assertThat(TestCluster.count(nodes.get("eu-a"), "old")).isEqualTo(70);
-        assertThat(TestCluster.count(nodes.get("eu-b"), "old")).isZero();
+        assertThat(TestCluster.count(nodes.get("eu-b"), "old"))
+                .as("a base count moves with its post")
+                .isEqualTo(70);
+        assertThat(TestCluster.count(nodes.get("eu-a"), "old")).isZero();
         assertThat(registers(nodes.get("eu-a"))).anyMatch(one -> one.key().equals(WORDS));
 
         stop("us-b");

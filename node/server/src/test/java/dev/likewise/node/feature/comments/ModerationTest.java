@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.feature.comments.Site.UserClient;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import java.io.IOException;
@@ -241,7 +242,7 @@ class ModerationTest extends SingleNodeFixture {
     }
 
     private List<PresentElement> storedCopies(String id) {
-        return node.reads().elementsAfter(Subject.reportedTexts(post, id), "", 100);
+        return ThroughGateway.cellOf(node, post).reads().elementsAfter(Subject.reportedTexts(post, id), "", 100);
     }
 
     @ParameterizedTest

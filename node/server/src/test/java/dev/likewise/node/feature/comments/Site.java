@@ -129,7 +129,8 @@ public final class Site implements AutoCloseable {
          * @param body an empty map sends no body
          */
         CompletableFuture<Response> send(String method, String path, Map<String, ?> body, String... headers) {
-            int port = (path.startsWith("/v1/admin/") ? node.adminAddress() : ThroughGateway.http(node)).getPort();
+            int port =
+                    (path.startsWith("/v1/admin/") ? ThroughGateway.admin(node) : ThroughGateway.http(node)).getPort();
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                     .timeout(Waits.TIMEOUT)
                     .header("Content-Type", "application/json")

@@ -114,7 +114,7 @@ class ErasureInCellsTest {
         assertMisdirected(erase(a, userOf("b") + ",\"dry_run\":true"));
         assertMisdirected(erase(a, userOf("b") + within(UserRange.ALL)));
         assertMisdirected(erase(a, "\"posts\":[\"p\"]"));
-        // The user's comments are in the first cell.
+        // The user's comments are in the cells of their posts.
         assertMisdirected(erase(b, userOf("b")));
         assertThat(erase(a, userOf("b") + within(a.cell().range()) + ",\"dry_run\":true")
                         .body())

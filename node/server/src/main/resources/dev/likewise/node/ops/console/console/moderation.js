@@ -96,6 +96,7 @@ async function read() {
       const page = await node.get(`${reading.path}limit=${PAGE}&cursor=${id(reading.cursor ?? "")}`);
       fresh = (page.bans?.map(banItem) ?? page.comments.map((comment) => commentItem(comment))).filter((item) => ![...list.children].some((shown) => shown.dataset.id === item.dataset.id));
       reading.cursor = page.next_cursor;
+      if (page.missing_cells) failure = `The list is incomplete, because these cells are unavailable: ${page.missing_cells.join(", ")}`;
     } while (reading.cursor && fresh.length === 0 && reading === view);
   } catch (problem) {
     // The token has changed. The page prompts for the new one after a reload.
@@ -229,6 +230,7 @@ async function hideAll(author, note) {
         text(note, `Hidden so far: ${plural(++hidden, "comment")}`);
         if (view.isQueue) list.querySelectorAll(`[data-id="${comment.id}"]`).forEach((item) => remove(item, ""));
       }
+      if (page.missing_cells) throw new Error(`cell ${page.missing_cells[0]} is unavailable`);
       cursor = page.next_cursor;
     } while (cursor);
   } catch (problem) {

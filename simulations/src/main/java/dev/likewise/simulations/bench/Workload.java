@@ -10,7 +10,7 @@ enum Workload {
     OVERLOAD("signed-in offered at twice the ceiling, beside users whose tokens are known"),
     SCATTERED("SADD by the Redis protocol, uniform over a million posts and a million users"),
     SCATTERED_PIPELINED("scattered with 32 commands in flight on each connection"),
-    HOT_POST("new users like one post, one HTTP request per tap"),
+    HOT_POST("new users like one post, one HTTP request per tap, with and without replication"),
     SADD("SADD on one post by the Redis protocol, one at a time"),
     SKEWED("likes over HTTP, 90 % of them on 0.1 % of the posts"),
     BATCH("batches of 1,000 likes of one post, replicated to another region"),

@@ -84,7 +84,7 @@ final class Workloads {
             case OVERLOAD -> overload(algorithm);
             case SCATTERED -> sadd(() -> Traffic.scattered(options.posts()), 1);
             case SCATTERED_PIPELINED -> sadd(() -> Traffic.scattered(options.posts()), PIPELINE_DEPTH);
-            case HOT_POST -> taps(() -> Traffic.likes(1));
+            case HOT_POST -> hotPost();
             case SADD -> sadd(() -> Traffic.likes(1), 1);
             case SKEWED -> taps(() -> Traffic.skewed(options.posts()));
             case BATCH -> batch();
@@ -104,6 +104,18 @@ final class Workloads {
         for (Server server : testbed.withPeers(testbed.nodes(), BenchOptions.REDIS, BenchOptions.POSTGRES)) {
             comparison.addContender(
                     server.name(), server, server.load(server.taps(), traffic.get(), options.connections));
+        }
+    }
+
+    /**
+     * The peer is in another region, so that the measured writer accepts every like and the peer's CPU time is not
+     * counted. A sibling would be the home node of half of the users.
+     */
+    private void hotPost() throws IOException {
+        taps(() -> Traffic.likes(1));
+        for (Nodes nodes : testbed.nodes("-replicated", new Nodes.Topology(1, 1, false, options.settings))) {
+            comparison.addContender(
+                    nodes.name(), nodes, nodes.load(Protocol.HTTP, Traffic.likes(1), options.connections));
         }
     }
 

@@ -51,9 +51,10 @@ class BenchCommandTest {
             assertThat(data).isNotEmptyDirectory();
         }
 
-        assertThat(nodes).hasSize(1).noneMatch(ProcessHandle::isAlive);
+        // hot-post adds two replicated nodes.
+        assertThat(nodes).hasSize(3).noneMatch(ProcessHandle::isAlive);
         assertThat(data).isEmptyDirectory();
-        assertThat(Files.readString(log)).containsOnlyOnce("started likewise");
+        assertThat(Files.readString(log)).containsOnlyOnce("started likewise,");
         assertThat(Files.readAllLines(log))
                 .filteredOn(line -> line.startsWith("{"))
                 .hasSize(3)
@@ -172,6 +173,22 @@ class BenchCommandTest {
                 .isLessThan(result.rounds(Result.RATE, "likewise").get(0));
         if (OS.LINUX.isCurrentOs()) {
             assertThat(result.lines()).anyMatch(line -> line.startsWith("busiest_thread "));
+        }
+    }
+
+    @Test
+    void hotPostReportsTheWriterTimeOfAReplicatingNode() throws IOException {
+        assumePackaged();
+
+        Result result = runBriefly(Workload.HOT_POST, 1_000, new ArrayList<>());
+
+        assertThat(result.countsAreCorrect()).isTrue();
+        assertThat(result.rounds("replicated_per_second", "likewise")).isEmpty();
+        assertThat(result.rounds("replicated_per_second", "likewise-replicated").get(0))
+                .isPositive();
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(result.rounds("cpu_us_writers", "likewise-replicated").get(0))
+                    .isPositive();
         }
     }
 

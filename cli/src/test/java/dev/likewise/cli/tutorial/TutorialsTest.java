@@ -67,6 +67,8 @@ class TutorialsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, Quick start; Why Likewise",
+        "docs/concepts/hot-posts.md, Make a post hot; Sharded counters; Adaptive shard counts; The event log;"
+                + " The aggregator; Materialized totals; Reconciliation",
         "docs/how-to/integrate/relations.md, Add follows; Show relations in a feed",
         "docs/how-to/integrate/authentication.md, Sign tokens with a shared secret; Authorize a back end",
         "docs/how-to/integrate/blocks.md, Block a user; End a block",

@@ -6477,6 +6477,9 @@ components:
           type: object
           additionalProperties:
             type: boolean
+        hide_counts:
+          type: boolean
+          description: Present and true if the user has chosen to see no counts. Apply it to counts from your own cache.
     LikedPost:
       type: object
       required: [post, at]

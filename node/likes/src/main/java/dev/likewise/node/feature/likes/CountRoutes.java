@@ -1,5 +1,8 @@
 package dev.likewise.node.feature.likes;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -65,7 +68,9 @@ final class CountRoutes {
 
     private record LookupBody(@JsonProperty(required = true) List<String> posts, Optional<List<String>> follows) {}
 
-    private record Liked(Map<String, Boolean> liked) {}
+    private record Liked(
+            Map<String, Boolean> liked,
+            @JsonInclude(NON_DEFAULT) boolean hideCounts) {}
 
     CountRoutes(SharedServices shared, List<PostExtra> extras) {
         this.shared = shared;
@@ -298,7 +303,7 @@ final class CountRoutes {
         posts.forEach(reader::author);
     }
 
-    /** {@code GET /v1/me/liked?posts=…}: which of the given posts the user likes. */
+    /** {@code GET /v1/me/liked?posts=…}: which of the given posts the user likes, and whether they hide counts. */
     void liked(Request request, Responder responder) {
         List<String> posts = request.query().ids(POSTS_FIELD, RegisterReader.POSTS_MAX);
         String user = services.credentials().requireUser(request);
@@ -309,7 +314,7 @@ final class CountRoutes {
             for (int i = 0; i < posts.size(); i++) {
                 liked.put(posts.get(i), ownLikes.get(i).liked());
             }
-            return Responses.forUser(new Liked(liked), user, session);
+            return Responses.forUser(new Liked(liked, Visibility.hidesAllCounts(reader, user)), user, session);
         });
     }
 

@@ -99,6 +99,15 @@ public class HiddenCountsTest {
     }
 
     @Test
+    void likedPostsSayWhetherTheUserHidesCounts() {
+        viewerHides("u1");
+
+        assertThat(running.get("/v1/me/liked?posts=p&user=u1").body())
+                .isEqualTo("{\"liked\":{\"p\":true},\"hide_counts\":true}");
+        assertThat(running.get("/v1/me/liked?posts=p&user=u2").body()).isEqualTo("{\"liked\":{\"p\":true}}");
+    }
+
+    @Test
     void pageShowsOnlyVisibleCounts() {
         authorHides();
         running.like("q", "u");

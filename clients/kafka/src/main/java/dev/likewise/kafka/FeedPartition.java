@@ -4,6 +4,10 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.UserRange;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** A part of the change feed that has its own cursor and its own exports. */
 public record FeedPartition(UserRange users, ShardSlice slice) {
@@ -17,6 +21,27 @@ public record FeedPartition(UserRange users, ShardSlice slice) {
 
     public boolean contains(Register register) {
         return slice.contains(register.shard()) && users.contains(register.key());
+    }
+
+    /** Returns whether the parts have all users in all slices, for any one number of slices. */
+    public static boolean coverEverything(Collection<FeedPartition> parts) {
+        return parts.stream()
+                .map(part -> part.slice().count())
+                .distinct()
+                .anyMatch(count -> IntStream.range(0, count)
+                        .allMatch(index -> coverAllUsers(parts.stream()
+                                .filter(part -> part.slice().equals(new ShardSlice(index, count)))
+                                .map(FeedPartition::users)
+                                .sorted(Comparator.comparingLong(UserRange::from))
+                                .toList())));
+    }
+
+    private static boolean coverAllUsers(List<UserRange> ascending) {
+        long end = 0;
+        for (UserRange users : ascending) {
+            end = users.from() <= end ? Math.max(end, users.to()) : end;
+        }
+        return end == UserRange.POSITIONS;
     }
 
     @JsonValue

@@ -1,5 +1,6 @@
 package dev.likewise.kafka.streams;
 
+import dev.likewise.kafka.streams.Emitted.ForPost;
 import dev.likewise.kafka.streams.Emitted.PostDelta;
 import java.time.Duration;
 import java.util.HashSet;
@@ -12,9 +13,10 @@ import org.apache.kafka.streams.state.StoreBuilder;
 
 /**
  * Adds up a hot post's deltas before they are repartitioned, so that its partition receives about two records per
- * second from each merge task instead of one per like. A post's first delta in each second is not delayed.
+ * second from each merge task instead of one per like. A post's first delta in each second is not delayed, and
+ * neither are its settings.
  */
-final class CombineStage extends Stage<PostDelta> {
+final class CombineStage extends Stage<ForPost> {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final String PENDING = "pending-deltas";
@@ -43,14 +45,14 @@ final class CombineStage extends Stage<PostDelta> {
     }
 
     @Override
-    public void process(Record<String, PostDelta> input) {
-        if (seen.add(input.key())) {
+    public void process(Record<String, ForPost> input) {
+        if (!(input.value() instanceof PostDelta delta) || seen.add(input.key())) {
             emit(input.key(), input.value());
             return;
         }
         PostDelta earlier = pending.get(input.key());
-        PostDelta sum = earlier == null ? input.value() : earlier.followedBy(input.value());
-        if (sum.hours().size() + sum.authors().size() < ENTRIES_MAX) {
+        PostDelta sum = earlier == null ? delta : earlier.followedBy(delta);
+        if (sum.hours().size() < ENTRIES_MAX) {
             pending.put(input.key(), sum);
         } else {
             flush(input.key(), sum);

@@ -17,23 +17,34 @@ sealed interface Emitted {
      */
     record Output(Topic topic, Object value) implements Emitted {}
 
+    /** Input for the stage that is keyed by post. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = PostDelta.class, name = "delta"),
+        @JsonSubTypes.Type(value = PostSetting.class, name = "setting"),
+        @JsonSubTypes.Type(value = Loaded.class, name = "loaded")
+    })
+    sealed interface ForPost extends Emitted {}
+
     /**
      * A change to the totals of the post in the record's key.
      *
      * @param hours the change of the likes by the hour of their date, which is counted from the Unix epoch
-     * @param authors the new version of each author's register, or an empty string if it was removed
      * @param newestMillis the latest date of an added like, or 0
      */
-    record PostDelta(long count, Map<Long, Long> hours, Map<String, String> authors, long newestMillis)
-            implements Emitted {
+    record PostDelta(long count, Map<Long, Long> hours, long newestMillis) implements ForPost {
         PostDelta followedBy(PostDelta next) {
             Map<Long, Long> allHours = new TreeMap<>(hours);
             next.hours.forEach((hour, delta) -> allHours.merge(hour, delta, Long::sum));
-            Map<String, String> allAuthors = new TreeMap<>(authors);
-            allAuthors.putAll(next.authors);
-            return new PostDelta(count + next.count, allHours, allAuthors, Math.max(newestMillis, next.newestMillis));
+            return new PostDelta(count + next.count, allHours, Math.max(newestMillis, next.newestMillis));
         }
     }
+
+    /** A new version of one of the post's authors, or of the flag that hides its count. */
+    record PostSetting(Register register) implements ForPost {}
+
+    /** A partition of {@link Topic#CHANGES} has passed on its part of an export of the whole cluster. */
+    record Loaded(int partition) implements ForPost {}
 
     /** Input for the stage that is keyed by author. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")

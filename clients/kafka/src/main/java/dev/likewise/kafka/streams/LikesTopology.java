@@ -4,8 +4,9 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.kafka.Json;
 import dev.likewise.kafka.Topic;
 import dev.likewise.kafka.streams.Emitted.ForAuthor;
+import dev.likewise.kafka.streams.Emitted.ForPost;
+import dev.likewise.kafka.streams.Emitted.Loaded;
 import dev.likewise.kafka.streams.Emitted.Output;
-import dev.likewise.kafka.streams.Emitted.PostDelta;
 import dev.likewise.kafka.streams.Emitted.RegisterChanged;
 import dev.likewise.notifications.OptOuts;
 import java.util.EnumMap;
@@ -59,9 +60,9 @@ final class LikesTopology {
 
         KStream<String, Emitted> merged = run("merge", changes, () -> new MergeStage(settings), MergeStage.stores());
         KStream<String, Emitted> combined =
-                run("combine", only(PostDelta.class, merged), CombineStage::new, CombineStage.stores());
-        KStream<String, Emitted> posts =
-                run("post", shuffle("by-post", PostDelta.class, combined), PostStage::new, PostStage.stores());
+                run("combine", only(ForPost.class, merged), CombineStage::new, CombineStage.stores());
+        KStream<String, Emitted> posts = run(
+                "post", shuffle("by-post", ForPost.class, combined), () -> new PostStage(settings), PostStage.stores());
         // Two topics, because merging the streams first would join the stages above into one task.
         KStream<String, ForAuthor> byAuthor = shuffle("counts-by-author", ForAuthor.class, posts)
                 .merge(shuffle("registers-by-author", ForAuthor.class, merged));
@@ -96,9 +97,11 @@ final class LikesTopology {
                         .withStreamPartitioner((topic, key, value, count) -> partitions(value, count)));
     }
 
-    /** A block goes to all partitions, because it applies to every recipient under the blocker's posts. */
+    /** {@link Loaded} goes to all partitions. So does a block, which applies to every recipient under some posts. */
     private static Optional<Set<Integer>> partitions(Object value, int count) {
-        return value instanceof RegisterChanged change && change.register().relation() == Relation.BLOCKS.id()
+        return value instanceof Loaded
+                        || (value instanceof RegisterChanged change
+                                && change.register().relation() == Relation.BLOCKS.id())
                 ? Optional.of(IntStream.range(0, count).boxed().collect(Collectors.toSet()))
                 : Optional.empty();
     }

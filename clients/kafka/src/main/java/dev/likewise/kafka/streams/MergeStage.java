@@ -135,9 +135,18 @@ final class MergeStage extends Stage<byte[]> {
                 waiting.add(new CompletedExport(record.covered(), generationOf(record.export())));
                 save(new Sweep(sweep.from(), sweep.beganMillis(), sweep.applying(), waiting));
                 rows.put(EXPORTED + record.covered(), new Row(null, generationOf(record.export()), now()));
+                if (FeedPartition.coverEverything(exportedParts())) {
+                    emit("", new Emitted.Loaded(context().taskId().partition()));
+                }
             }
             case HEARTBEAT -> {}
         }
+    }
+
+    private List<FeedPartition> exportedParts() {
+        return take(rows.range(EXPORTED, null), Integer.MAX_VALUE).stream()
+                .map(entry -> FeedPartition.parse(entry.key.substring(EXPORTED.length())))
+                .toList();
     }
 
     /** Numbers the exports from 1 in the order of their first records, so that no clock is involved. */

@@ -7,10 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.crdt.UserRange;
 import dev.likewise.kafka.FeedPartition;
 import dev.likewise.kafka.Json;
 import dev.likewise.kafka.Register;
@@ -25,13 +23,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -139,33 +134,13 @@ public final class RegisterDump {
 
     private void requireComplete(int partitions) {
         for (int partition = 0; partition < partitions; partition++) {
-            if (!coverEverything(exports.getOrDefault(partition, Map.of()).keySet())) {
+            if (!FeedPartition.coverEverything(
+                    exports.getOrDefault(partition, Map.of()).keySet())) {
                 throw new KafkaException(
                         "The topics have only a part of the cluster, because no export has completed"
                                 + " since they were created: let the connector export the cluster, or restore a backup or an archive if it is lost");
             }
         }
-    }
-
-    /** Returns whether the parts have all users in all slices, for any one number of slices. */
-    private static boolean coverEverything(Collection<FeedPartition> parts) {
-        return parts.stream()
-                .map(part -> part.slice().count())
-                .distinct()
-                .anyMatch(count -> IntStream.range(0, count)
-                        .allMatch(index -> coverAllUsers(parts.stream()
-                                .filter(part -> part.slice().equals(new ShardSlice(index, count)))
-                                .map(FeedPartition::users)
-                                .sorted(Comparator.comparingLong(UserRange::from))
-                                .toList())));
-    }
-
-    private static boolean coverAllUsers(List<UserRange> ascending) {
-        long end = 0;
-        for (UserRange users : ascending) {
-            end = users.from() <= end ? Math.max(end, users.to()) : end;
-        }
-        return end == UserRange.POSITIONS;
     }
 
     private void writeTo(Path file) throws IOException, RocksDBException {

@@ -12,6 +12,7 @@ import dev.likewise.kafka.Topic;
 import dev.likewise.kafka.streams.Emitted.ActivityChanged;
 import dev.likewise.kafka.streams.Emitted.Output;
 import dev.likewise.kafka.streams.Emitted.PostDelta;
+import dev.likewise.kafka.streams.Emitted.PostSetting;
 import dev.likewise.kafka.streams.Emitted.RegisterChanged;
 import dev.likewise.notifications.Activity;
 import dev.likewise.notifications.NotificationRules;
@@ -41,10 +42,8 @@ record Transition(Register before, Register after, String cause) {
         Relation relation = key.subject().relation();
         String subject = key.subject().id();
         boolean isToggled = before.weight() != after.weight();
-        if (relation == Relation.AUTHOR) {
-            out.accept(
-                    subject,
-                    new PostDelta(0, Map.of(), Map.of(key.element(), after.weight() > 0 ? after.version() : ""), 0));
+        if (relation == Relation.AUTHOR || relation == Relation.HIDES_COUNT) {
+            out.accept(subject, new PostSetting(after));
         } else if (NotificationRules.SETTINGS.contains(relation)) {
             out.accept(subject, new RegisterChanged(after));
         } else if (relation.holdsComments()) {
@@ -67,12 +66,12 @@ record Transition(Register before, Register after, String cause) {
     private PostDelta postDelta(RegisterKey key) {
         int delta = after.weight() - before.weight();
         if (key.isBase()) {
-            return new PostDelta(delta, Map.of(), Map.of(), 0);
+            return new PostDelta(delta, Map.of(), 0);
         }
         Map<Long, Long> hours = new TreeMap<>();
         hours.put(hour(before), (long) -before.weight());
         hours.merge(hour(after), (long) after.weight(), Long::sum);
-        return new PostDelta(delta, hours, Map.of(), delta > 0 ? after.sinceMillis() : 0);
+        return new PostDelta(delta, hours, delta > 0 ? after.sinceMillis() : 0);
     }
 
     private static long hour(Register register) {

@@ -228,6 +228,129 @@ class LikesTopologyTest {
                         Stage.take(driver.getKeyValueStore(store).all(), 1).isEmpty());
     }
 
+    private static Register hide(String post, boolean isHidden, int minute) {
+        return register(Relation.HIDES_COUNT, post, Relation.FLAG, isHidden ? 1 : 0, minute);
+    }
+
+    private static Register author(String user, int weight, int minute) {
+        return register(Relation.AUTHOR, "p", user, weight, minute);
+    }
+
+    /** The driver runs only partition 0, so this stands in for the merge of some others. */
+    private void loadPartitions(int from, int to) {
+        TestInputTopic<String, byte[]> byPost = driver.createInputTopic(
+                "likes.streams-by-post-repartition", new StringSerializer(), new ByteArraySerializer());
+        IntStream.range(from, to).forEach(partition -> byPost.pipeInput("", Json.write(new Emitted.Loaded(partition))));
+    }
+
+    private void completeInitialLoad() {
+        export("first", ALL);
+        loadPartitions(1, settings.partitions());
+        settle();
+    }
+
+    /** Sends changes, and returns the record of the post {@code p} in the topic of counts. */
+    private String countAfter(Register... changes) {
+        send(FeedRecord.Type.CHANGED, changes);
+        settle();
+        return String.valueOf(readers.table(Topic.COUNTS).get("p")).replace('"', '\'');
+    }
+
+    @Test
+    void countSaysWhetherItIsHiddenEvenWithoutLikes() {
+        completeInitialLoad();
+
+        assertThat(countAfter(hide("p", true, 1))).isEqualTo("{'post':'p','count':0,'hidden':true}");
+        assertThat(countAfter(like("p", "ann", 2))).isEqualTo("{'post':'p','count':1,'hidden':true}");
+        assertThat(countAfter(hide("p", false, 4), hide("p", true, 3)))
+                .isEqualTo("{'post':'p','count':1,'hidden':false}");
+        assertThat(countAfter(hide("p", true, 5))).isEqualTo("{'post':'p','count':1,'hidden':true}");
+        assertThat(countAfter(like("p", "ann", 6).removed())).isEqualTo("{'post':'p','count':0,'hidden':true}");
+        assertThat(countAfter(hide("p", false, 7))).isEqualTo("null");
+    }
+
+    @Test
+    void flagOfAHotPostIsNotDelayedWithItsLikes() {
+        completeInitialLoad();
+
+        send(FeedRecord.Type.CHANGED, like("p", "ann", 1), like("p", "bob", 2), hide("p", true, 3));
+
+        assertThat(readers.fields(Topic.COUNTS, "count", "hidden")).containsExactly("1 false", "1 true");
+    }
+
+    @Test
+    void countNamesTheNewestAuthorAndStaysHiddenWithoutOne() {
+        completeInitialLoad();
+
+        assertThat(countAfter(hide("p", true, 1), author("bob", 1, 3), author("ann", 1, 2)))
+                .isEqualTo("{'post':'p','count':0,'hidden':true,'author':'bob'}");
+        assertThat(countAfter(author("ann", 1, 4))).contains("'author':'ann'");
+        assertThat(countAfter(author("ann", 0, 5))).contains("'author':'bob'");
+        assertThat(countAfter(author("bob", 0, 6))).isEqualTo("{'post':'p','count':0,'hidden':true}");
+        assertThat(countAfter(hide("p", false, 7))).isEqualTo("null");
+        assertThat(Stage.take(driver.getKeyValueStore("posts").all(), 1)).isEmpty();
+    }
+
+    @Test
+    void countsAreHiddenUntilEverySliceIsExported() {
+        loadPartitions(1, settings.partitions());
+        send(FeedRecord.Type.EXPORTED, like("p", "ann", 1), like("open", "ann", 1), author("writer", 1, 1));
+        export("first", FeedPartition.parse("00000000-ffffffff:0/2"));
+        settle();
+        assertThat(readers.fields(Topic.COUNTS, "hidden", "author")).containsOnly("true");
+
+        export("first", FeedPartition.parse("00000000-ffffffff:1/2"), hide("p", true, 0));
+
+        assertThat(countAfter()).isEqualTo("{'post':'p','count':1,'hidden':true,'author':'writer'}");
+        assertThat(readers.fields(Topic.COUNTS, "post", "hidden"))
+                .contains("open false")
+                .doesNotContain("p false");
+    }
+
+    @Slow
+    @Test
+    void countsAreRevealedInStepsOnceEveryPartitionIsLoaded() {
+        int posts = MergeStage.SWEEP_ROWS + 10;
+        export(
+                "first",
+                ALL,
+                IntStream.range(0, posts)
+                        .mapToObj(i -> like("p" + i, "ann", -5))
+                        .toArray(Register[]::new));
+        loadPartitions(2, settings.partitions());
+        loadPartitions(2, settings.partitions());
+        settle();
+        assertThat(readers.fields(Topic.COUNTS, "hidden")).containsOnly("true");
+
+        loadPartitions(1, 2);
+        settle();
+        assertThat(readers.counts(Topic.COUNTS, "hidden")).isEqualTo(Map.of("false", (long) posts));
+
+        int records = read(Topic.COUNTS).size();
+        loadPartitions(0, settings.partitions());
+        settle();
+        assertThat(read(Topic.COUNTS)).hasSize(records);
+    }
+
+    @Test
+    void laterExportChangesOnlyTheFlagsThatDiffer() {
+        completeInitialLoad();
+        send(FeedRecord.Type.CHANGED, hide("p", true, 1), hide("lost", true, 1));
+        Register[] likes = {like("p", "ann", 2), like("lost", "ann", 2), like("missed", "ann", 2)};
+        send(FeedRecord.Type.CHANGED, likes);
+        settle();
+        int records = read(Topic.COUNTS).size();
+
+        export = "second";
+        send(FeedRecord.Type.EXPORTED, likes);
+        settle();
+        export("second", ALL, hide("p", true, 1), hide("missed", true, 3));
+        settle();
+
+        assertThat(readers.fields(Topic.COUNTS, "post", "hidden").stream().skip(records))
+                .containsExactly("missed true", "lost false");
+    }
+
     @Test
     void oldLikeDoesNotKeepTheIdOfThePostsAuthor() {
         send(FeedRecord.Type.CHANGED, like("p", "ann", 0));

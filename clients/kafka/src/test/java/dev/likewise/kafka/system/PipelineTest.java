@@ -166,6 +166,7 @@ class PipelineTest {
                             "--user=kafka",
                             "--scope=events:everything",
                             "--scope=users:act",
+                            "--scope=posts:write",
                             "--secret-file=" + secret)
                     .strip();
             ObjectNode valid = Deployment.connector(node.awaitReady().url()).put("likewise.token", token);
@@ -188,7 +189,8 @@ class PipelineTest {
                         .doesNotContain(token);
             }
 
-            postgres.execute("CREATE TABLE like_counts (post text PRIMARY KEY, count bigint NOT NULL)");
+            postgres.execute("CREATE TABLE like_counts (post text PRIMARY KEY, count bigint NOT NULL,"
+                    + " hidden boolean NOT NULL, author text)");
             deployment.rest(
                     worker,
                     "PUT",
@@ -200,8 +202,14 @@ class PipelineTest {
                     Admin admin = deployment.broker.admin()) {
                 likes.as("ann").like("p");
                 likes.as("ann").like("q");
+                likes.setAuthor("p", "writer", true);
+                deployment.eventually(() -> {
+                    assertThat(shownCounts(postgres, "writer")).isEqualTo(Map.of("p", 1L, "q", 1L));
+                    assertThat(shownCounts(postgres, "ann")).isEqualTo(Map.of("q", 1L));
+                });
+                likes.setAuthor("p", "heir", true);
                 deployment.eventually(
-                        () -> assertThat(postgres.numbers("TABLE like_counts")).isEqualTo(Map.of("p", 1L, "q", 1L)));
+                        () -> assertThat(shownCounts(postgres, "writer")).isEqualTo(Map.of("q", 1L)));
 
                 streams.signal("TERM");
                 streams.expectExit(143);
@@ -235,6 +243,15 @@ class PipelineTest {
             deployment.eventually(
                     () -> assertThat(lagSeconds(worker)).isNotEmpty().allMatch(lag -> lag > 30));
         }
+    }
+
+    /** Runs the guide's query, and returns the counts that are not {@code NULL}. */
+    private static Map<String, Long> shownCounts(Postgres postgres, String viewer) throws Exception {
+        String guide = Files.readString(Deployment.ROOT.resolve("docs/how-to/integrate/kafka.md"));
+        String query = guide.substring(guide.indexOf("SELECT post"), guide.indexOf(';', guide.indexOf("SELECT post")))
+                .replace("$1", "'{p,q}'")
+                .replace("$2", "'" + viewer + "'");
+        return postgres.numbers("SELECT * FROM (" + query + ") page WHERE count IS NOT NULL");
     }
 
     @Test

@@ -103,6 +103,7 @@ final class ReadCases {
                 ApiCase.of("warming", "POST", "/v1/posts:warm", "/v1/posts:warm")
                         .sendingJson("{\"posts\":[\"p1\",\"p2\"],\"seconds\":60}"),
                 lookup.named("a lookup of a hidden count").after(NodeFixtures::hidden),
+                forUser(liked.named("liked posts of a user who hides counts")).after(NodeFixtures::hiddenByViewer),
                 forUser(liked).after(NodeFixtures::liked));
     }
 

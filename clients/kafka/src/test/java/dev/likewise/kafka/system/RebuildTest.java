@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -48,6 +49,10 @@ class RebuildTest {
     private Deployment deployment;
     private Readers readers;
     private Program node;
+
+    /** Receives the requests of users instead of {@link #node}, if there are several cells. */
+    private Program gateway;
+
     private int dumps;
 
     @BeforeEach
@@ -143,6 +148,78 @@ class RebuildTest {
                 .matches(event -> event.get("user").asText().equals("resumed"));
         assertThat(notifications()).hasSize(notifications.size() + 1);
         assertThat(readers.values(Topic.DEAD_LETTERS)).isEmpty();
+    }
+
+    @Test
+    void discussionsOfTwoCellsReachTheTopicsAndAreRebuiltFromKafkaAndFromTheArchive() throws Exception {
+        startCells("us");
+        deployment.application(
+                "dev",
+                "dev",
+                "likewise.urls=" + gateway.url(),
+                "likewise.notifications.enabled=true",
+                "likewise.notifications.hold.ms=0");
+        Path archive = dir.resolve("archive");
+        deployment
+                .program("archiver", Deployment.ROOT.resolve("likewise"))
+                .with("archive", "--to", archive.toString(), "--flush-every", "1s", "--url", "http://" + gateway.admin)
+                .start();
+        deployment.awaitExports(1);
+        // The posts, and each author and commenter of a post, are in different cells.
+        Map<String, String> authors = Map.of("p1", "ann", "p2", "bob");
+        for (String post : authors.keySet()) {
+            String author = authors.get(post);
+            String comments = "/v1/posts/" + post + "/comments";
+            call(author, "PUT /v1/posts/" + post + "/settings", "{'author':'" + author + "','hide_count':false}");
+            call(author, "PUT /v1/me/blocked/troll", "");
+            call("troll", "POST " + comments, "{'text':'Rude'}");
+            String id = Readers.json(call("alice", "POST " + comments, "{'text':'Nice'}"))
+                    .get("id")
+                    .asText();
+            call("u2", "POST " + comments, "{'text':'Agreed','parent':'" + id + "'}");
+            call("u2", "PUT " + comments + "/" + id + "/like", "");
+            call("u2", "POST " + comments + "/" + id + "/reports", "");
+
+            call("u1", "POST /v1/posts/" + post + "/likes", "");
+        }
+
+        deployment.eventually(() -> {
+            assertThat(readers.fields(Topic.COMMENT_EVENTS, "post", "post_author", "text"))
+                    .contains("p1 ann Nice", "p1 ann Agreed", "p2 bob Nice", "p2 bob Agreed");
+            assertThat(readers.fields(Topic.RELATION_EVENTS, "post", "relation", "comment_author"))
+                    .containsExactlyInAnyOrder("p1 comment_like alice", "p2 comment_like alice");
+            assertThat(readers.fields(Topic.NOTIFICATIONS, "recipient", "type", "post"))
+                    .contains(
+                            "ann comments p1",
+                            "bob comments p2",
+                            "ann likes p1",
+                            "bob likes p2",
+                            "alice replies p1",
+                            "alice replies p2",
+                            "alice comment_likes p1",
+                            "alice comment_likes p2");
+        });
+        assertThat(notifications()).noneMatch(text -> text.contains("troll"));
+        List<String> original = export();
+        String queue = call("mod", "GET /v1/moderation/queue", "");
+        assertThat(Readers.json(queue).get("comments")).hasSize(2);
+        deployment.eventually(
+                () -> assertThat(deployment.cli("import", archive.toString(), "--dry-run", "--admin=" + node.admin))
+                        .contains("read " + original.size() + " lines"));
+        dump("cells.ndjson.gz").expectExit(0);
+
+        for (String source : List.of("cells.ndjson.gz", "archive")) {
+            startCells(source.substring(0, 2));
+            deployment.cli("import", dir.resolve(source).toString(), "--admin=" + node.admin);
+            assertThat(export()).containsExactlyInAnyOrderElementsOf(original);
+            assertThat(call("mod", "GET /v1/moderation/queue", "")).isEqualTo(queue);
+        }
+        assertThat(readers.values(Topic.DEAD_LETTERS)).isEmpty();
+    }
+
+    private void startCells(String region) throws Exception {
+        node = deployment.node("a", region);
+        gateway = deployment.gateway(node, deployment.node("b", region));
     }
 
     @Test
@@ -328,7 +405,8 @@ class RebuildTest {
     private HttpResponse<String> send(String user, String request, String json) throws Exception {
         String[] parts = request.split(" ", 2);
         return HTTP.send(
-                HttpRequest.newBuilder(URI.create(node.url() + parts[1]))
+                HttpRequest.newBuilder(URI.create(
+                                Objects.requireNonNullElse(gateway, node).url() + parts[1]))
                         .header("X-User-Id", user)
                         .header("Content-Type", request.endsWith("views") ? "application/x-ndjson" : "application/json")
                         .method(parts[0], HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))

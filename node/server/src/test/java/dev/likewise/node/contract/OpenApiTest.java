@@ -78,11 +78,12 @@ class OpenApiTest {
                             ApiCase.of(name, "GET", "/v1/likes", "/v1/likes?posts=p&with=relations,viewers"),
                             ApiCase.of(
                                     name, "PUT", "/v1/me/relations/{relation}/{target}", "/v1/me/relations/shares/p"),
-                            ApiCase.of(name, "GET", "/v1/moderation/queue", "/v1/moderation/queue"),
-                            ApiCase.of(name, "GET", "/v1/moderation/bans", "/v1/moderation/bans"),
                             ApiCase.of(name, "GET", "/v1/relations/{relation}/{target}", "/v1/relations/shares/p"))
                     .forEach(line ->
                             exchanges.add(ApiDriver.HTTP_1_1.run(line.with("X-User-Id", user), gateway.httpAddress())));
+            for (String list : List.of("/v1/moderation/queue", "/v1/moderation/bans")) {
+                exchanges.add(ApiDriver.HTTP_1_1.run(ApiCase.of(name, "GET", list, list), gateway.httpAddress()));
+            }
         }
     }
 

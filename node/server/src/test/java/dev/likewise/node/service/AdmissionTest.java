@@ -390,7 +390,7 @@ public class AdmissionTest {
                     // These four posts are in one cell.
                     "POST /v1/posts/bd%/comments",
                     "DELETE /v1/posts/q%/likes",
-                    "DELETE /v1/posts/a/comments/015b5a3c-7e21-7a40-8c55-0d1f6b2e9a1%/like")) {
+                    "DELETE /v1/posts/bd1/comments/015b5a3c-7e21-7a40-8c55-0d1f6b2e9a1%/like")) {
                 String body = request.startsWith("POST") ? "{\"text\":\"hi\"}" : "";
                 // Uses up what this request's process has saved while the earlier requests went to another.
                 Stream.of("3", "4").forEach(id -> send(node, "ann", request.replace("%", id), body));

@@ -109,7 +109,9 @@ public final class GatewayComments implements Feature, PostExtra {
         return (request, responder) -> {
             // Check credentials here, because the node may identify users differently and would request the wrong ones.
             boolean needsUser = !request.isSafe() || !request.hasPath("post");
-            if (needsUser && services.credentials().areMissing(request)) {
+            if (needsUser
+                    && !request.caller().trusted()
+                    && services.credentials().areMissing(request)) {
                 throw services.credentials().missing();
             }
             route.requireScope(request, services.credentials());

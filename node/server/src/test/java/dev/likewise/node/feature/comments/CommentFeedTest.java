@@ -101,6 +101,8 @@ class CommentFeedTest {
                 .containsExactlyInAnyOrder(
                         "record_type=comment author=ann value/text=Schön, \"你好\"\n😀 value/status=visible post_author=owner",
                         "record_type=comment author=bob value/text=reply value/status=visible post_author=owner parent_author=ann",
+                        "record_type=report value/reason=rude",
+                        "record_type=reported_text author=bob value/text=reply",
                         "record_type=comment author=cy value/text=to the reply value/status=visible post_author=owner parent_author=ann reply_to_author=bob",
                         "record_type=comment_like post_author=owner comment_author=bob");
         assertThat(lines(eu, target, "\"subject\":\"" + reply))
@@ -150,6 +152,6 @@ class CommentFeedTest {
 
         eventually(() -> assertThat(lines(us, CHANGES, id))
                 .extracting(CommentFeedTest::summary)
-                .containsExactly("record_type=comment_like"));
+                .containsExactly("record_type=comment_like post_author=owner"));
     }
 }

@@ -149,8 +149,9 @@ class ErasureAcrossRegionsTest {
         assertThat(stated).isEqualTo(Duration.ofDays(16).toMillis());
         eventually(() -> assertThat(List.of(count(eu, "p0"), count(eu, "p1"), count(eu, "p2"), count(eu, POST)))
                 .containsExactly(0L, 1L, 0L, 0L));
-        eventually(() -> assertThat(commentsAt(eu, own, reply, underPost, replyUnderPost))
-                .containsOnly(Comment.DELETED));
+        eventually(() -> assertThat(commentsAt(eu, own, reply)).containsOnly(Comment.DELETED));
+        eventually(() -> assertThat(eu.reads().registers(List.of(underPost, replyUnderPost)))
+                .noneMatch(stored -> stored.register().present()));
         moveClocks(DAY);
         eventually(() -> send(ap, "POST", "/v1/posts/meanwhile/likes", USER, ""));
         send(ap, "POST", "/v1/posts/" + POST + "/likes", "u9", "");

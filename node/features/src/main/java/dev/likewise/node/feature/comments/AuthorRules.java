@@ -12,7 +12,7 @@ import dev.likewise.node.text.Phrases;
 import java.util.Optional;
 
 /** Determines a comment's status from blocks, and from the hidden words and restrictions of the post's author. Thread-safe. */
-final class AuthorRules {
+public final class AuthorRules {
     /** The heap limit for compiled lists of hidden words, in bytes. */
     private static final int WORDS_BYTES_MAX = 8 << 20;
 
@@ -32,7 +32,7 @@ final class AuthorRules {
      *
      * @param replyTo the id of the reply that it responds to, or ""
      */
-    CommentStatus statusOf(Discussion discussion, RegisterKey key, String replyTo, String text) {
+    public CommentStatus statusOf(Discussion discussion, RegisterKey key, String replyTo, String text) {
         // Any other status hides the comment anyway, and a deviation from it would reveal the block.
         CommentStatus status = statusOf(discussion, text);
         return status == CommentStatus.VISIBLE && discussion.isViewerBlocked(key, replyTo)

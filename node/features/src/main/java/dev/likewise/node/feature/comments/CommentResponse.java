@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param liked empty for an anonymous viewer
  */
 @JsonInclude(NON_ABSENT)
-record CommentResponse(
+public record CommentResponse(
         String id,
         String post,
         Optional<String> parent,
@@ -75,7 +75,7 @@ record CommentResponse(
                 row.status() == CommentStatus.VISIBLE && discussion.pins().contains(row.id()));
     }
 
-    static List<CommentResponse> of(Discussion discussion, Collection<CommentRow> rows) {
+    public static List<CommentResponse> of(Discussion discussion, Collection<CommentRow> rows) {
         return rows.stream().map(row -> of(discussion, row)).toList();
     }
 }

@@ -96,7 +96,7 @@ public final class Discussion {
     /**
      * @param last the id of the row after which the next page starts; empty if no rows follow
      */
-    record Page(List<CommentRow> rows, Optional<String> last) {}
+    public record Page(List<CommentRow> rows, Optional<String> last) {}
 
     /** Whether the author of a comment that a moderator has hidden has appealed, and with what result. */
     enum AppealState {
@@ -331,7 +331,7 @@ public final class Discussion {
      * Returns whether the viewer can see a row. Unless the viewer wrote it, a reply also needs its top-level comment to
      * be shown.
      */
-    boolean canSee(CommentRow row) {
+    public boolean canSee(CommentRow row) {
         return isListed(row)
                 && (!row.isReply()
                         || isWrittenByViewer(row)
@@ -339,12 +339,12 @@ public final class Discussion {
     }
 
     /** Returns whether a row is not deleted and the viewer can see it. */
-    boolean canSeeUndeleted(CommentRow row) {
+    public boolean canSeeUndeleted(CommentRow row) {
         return row.status() != CommentStatus.DELETED && canSee(row);
     }
 
     /** Returns whether the viewer could see a row if nobody had blocked anybody. No block may prevent a report. */
-    boolean canReport(CommentRow row) {
+    public boolean canReport(CommentRow row) {
         return row.status().apparent() == CommentStatus.VISIBLE
                 || (row.status() == CommentStatus.RESTRICTED && isViewerPostAuthor())
                 || canSeeUndeleted(row);
@@ -397,7 +397,7 @@ public final class Discussion {
      * @param after the id of the previous page's last row, or "" for the first page
      * @param skipped matches the ids that an earlier page has shown
      */
-    Page page(Subject subject, boolean newestFirst, String after, int limit, Predicate<String> skipped) {
+    public Page page(Subject subject, boolean newestFirst, String after, int limit, Predicate<String> skipped) {
         List<CommentRow> rows = new ArrayList<>();
         String last = after;
         // Reading one row more than the limit reveals whether another page follows.

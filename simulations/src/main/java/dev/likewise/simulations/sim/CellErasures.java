@@ -31,11 +31,13 @@ final class CellErasures {
             .toList();
 
     private final World world;
+    private final CellDiscussionInvariants discussions;
     private final Set<RegisterKey> acknowledged = new HashSet<>();
     private final Set<RegisterKey> erased = new HashSet<>();
 
-    CellErasures(World world) {
+    CellErasures(World world, CellDiscussionInvariants discussions) {
         this.world = world;
+        this.discussions = discussions;
     }
 
     static Erasure ofUser(RegisterKey like) {
@@ -70,10 +72,12 @@ final class CellErasures {
         likes.forEach(world.cells.invariants::mayBeRemoved);
         List<RegisterKey> covered =
                 likes.stream().filter(acknowledged::contains).toList();
+        Runnable inDiscussions = discussions.erasing(erasure);
         return () -> {
             world.counters.increment(Counter.ERASURES);
             world.trace.log(InvariantViolation.ANY, () -> "the erasure of " + erasure.id() + " is accepted");
             erased.addAll(covered);
+            inDiscussions.run();
         };
     }
 

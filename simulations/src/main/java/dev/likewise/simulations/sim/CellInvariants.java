@@ -151,10 +151,23 @@ final class CellInvariants implements World.Checker {
             world.trace.log(
                     node.index,
                     () -> "acknowledges " + EventTrace.key(key) + " " + EventTrace.register(result.register()));
-            if (!unliked.contains(key)) {
-                promised.add(key);
-            }
+            promise(key);
         }
+    }
+
+    /** Requires an acknowledged register to survive, unless it may be removed. */
+    void promise(RegisterKey key) {
+        if (!unliked.contains(key)) {
+            promised.add(key);
+        }
+    }
+
+    /** Returns whether a register is durable on every machine that holds a position, or may be about to. */
+    boolean isOnAllHolders(RegisterKey key, long position) {
+        return machines()
+                .filter(node -> CellOperator.stateOf(node).isNone()
+                        || CellOperator.stateOf(node).held().contains(position))
+                .allMatch(node -> durable.getOrDefault(node, Set.of()).contains(key));
     }
 
     /** A like that a recovery reports instead of applying it survives in the quarantined store, for the operator. */

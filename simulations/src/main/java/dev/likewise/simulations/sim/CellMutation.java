@@ -5,8 +5,12 @@ import dev.likewise.crdt.CellMap.CellAssignment;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.ClusterId;
 import dev.likewise.crdt.ClusterMember;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.cells.CellIdentity.OtherCells;
 import dev.likewise.replication.cells.CellNode;
@@ -218,6 +222,23 @@ enum CellMutation implements Mutation {
         @Override
         public Optional<UserRange> statedRange(Optional<UserRange> correct, UserRange own) {
             return Optional.of(correct.orElse(own));
+        }
+    },
+    /** A reply is placed by the id of its comment, so a split separates it from its post. */
+    REPLY_PLACED_BY_COMMENT(Detector.scenario("discussions-during-a-split")) {
+        @Override
+        public RegisterKey keyOfComment(RegisterKey correct) {
+            String thread = correct.subject().localId();
+            return correct.subject().isOfComment()
+                    ? new RegisterKey(Subject.replies(thread, thread), correct.element())
+                    : correct;
+        }
+    },
+    /** A gateway treats a block as absent if the blocker's cell is unreachable. */
+    UNKNOWN_BLOCK_ABSENT(Detector.scenario("blocker-in-an-unreachable-cell")) {
+        @Override
+        public Optional<LwwRegister> unreachableRegister(RegisterKey key) {
+            return key.subject().relation() == Relation.BLOCKS ? Optional.of(LwwRegister.NEVER) : Optional.empty();
         }
     };
 

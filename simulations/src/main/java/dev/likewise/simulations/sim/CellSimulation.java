@@ -9,6 +9,7 @@ import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.replication.replica.ShardView;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -34,7 +35,8 @@ final class CellSimulation extends Simulation {
     private static final long PATIENCE_MILLIS = 3_000;
 
     final CellOperator cells;
-    final CellErasures erasures = new CellErasures(world);
+    final CellDiscussions discussions = new CellDiscussions(world);
+    final CellErasures erasures = new CellErasures(world, discussions.invariants);
     private final ClumsyOperator operator;
     private boolean isInstalled;
     private final SeededRandom random;
@@ -104,6 +106,7 @@ final class CellSimulation extends Simulation {
         cells.gateways.forEach(gateway -> gateway.delayMaxMillis = random.pick(1, 20, 500, 2_000));
         scheduleKeyedLikes();
         scheduleErasures();
+        discussions.start(random.split());
         faults.start();
         operator.start();
         runFor(world.plan.faultPhaseMillis());
@@ -219,6 +222,12 @@ final class CellSimulation extends Simulation {
         for (CellMap.Cell cell : cells.latestMap().cells()) {
             cells.invariants.checkConverged(cell, membersOf(cell));
             membersOf(cell).forEach(erasures::checkConverged);
+        }
+        discussions.invariants.checkConverged(cells.latestMap(), this::membersOf);
+        CompletableFuture<?> compared = discussions.compareAllPages();
+        await(compared::isDone, world.plan.healMillis(0));
+        if (compared.isCompletedExceptionally()) {
+            throw new InvariantViolation("a gateway serves every discussion after the repairs", state());
         }
         countEvents();
     }

@@ -6,7 +6,9 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellState;
 import dev.likewise.crdt.CountingRule.RegisterMutator;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardSlice;
 import dev.likewise.crdt.UserRange;
@@ -398,6 +400,16 @@ interface Mutation {
     /** Returns what a node knows of the members when it decides which erasures to process. */
     default Stability stabilityForErasures(Stability correct) {
         return correct;
+    }
+
+    /** Returns the key under which a node stores a new comment or reply. */
+    default RegisterKey keyOfComment(RegisterKey correct) {
+        return correct;
+    }
+
+    /** Returns the value that a gateway uses for a register whose cell is unreachable. */
+    default Optional<LwwRegister> unreachableRegister(RegisterKey key) {
+        return Optional.empty();
     }
 
     /** Observes an input before it reaches a shard. */

@@ -38,7 +38,8 @@ record Scenario(String name, String description, Supplier<Scenarios> group, Cons
             CommentScenarios::new,
             CellPeerScenarios::new,
             CellRecoveryScenarios::new,
-            CellSplitScenarios::new);
+            CellSplitScenarios::new,
+            CellDiscussionScenarios::new);
 
     /** All scenarios, in the order in which the command line lists them. */
     static final List<Scenario> ALL = Stream.concat(crashes(), GROUPS.stream().flatMap(Scenario::scriptsOf))

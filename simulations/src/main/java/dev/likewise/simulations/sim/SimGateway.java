@@ -4,6 +4,8 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.ErrorCode;
+import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.gateway.KeyRegion;
 import dev.likewise.replication.cells.CellIdentity.Offer;
@@ -20,6 +22,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A gateway on virtual time. The production classes decide which map it has, which nodes it trusts and where a user
@@ -170,6 +174,30 @@ final class SimGateway {
             Link link = random.pick(nodes);
             call(link, () -> world.cells.invariants.write(link.process(), tap));
         }
+    }
+
+    /**
+     * Calls any node of a cell, without a retry. The result fails if the node does not serve that cell, and never
+     * completes if the node crashes first.
+     */
+    <T> CompletableFuture<T> call(CellMap.Cell cell, Function<SimProcess, T> call) {
+        List<Link> nodes = nodesOf(cell);
+        if (nodes.isEmpty()) {
+            return CompletableFuture.failedFuture(new ServiceException(ErrorCode.NOT_READABLE, "no node is reachable"));
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Link link = random.pick(nodes);
+        call(link, () -> {
+            try {
+                if (!link.process().cell.serves(cell.range())) {
+                    throw new ServiceException(ErrorCode.MISDIRECTED, "the node does not serve " + cell.range());
+                }
+                result.complete(call.apply(link.process()));
+            } catch (ServiceException e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return result;
     }
 
     private boolean isInKeyRegion(CellNode node) {

@@ -59,7 +59,6 @@ public record RegisterChange(
 
         /** Replaces {@code null} with the empty string. */
         public Context {
-
             postAuthor = Objects.requireNonNullElse(postAuthor, "");
             parentAuthor = Objects.requireNonNullElse(parentAuthor, "");
             replyToAuthor = Objects.requireNonNullElse(replyToAuthor, "");

@@ -110,7 +110,6 @@ public record Register(
     /** Throws a {@link RuntimeException} unless a node could have written this register. */
     void validate() {
         RegisterKey key = key();
-
         Ids.check("element", element);
         Stream.of(context.postAuthor(), context.parentAuthor(), context.replyToAuthor(), context.commentAuthor())
                 .filter(id -> !id.isEmpty())

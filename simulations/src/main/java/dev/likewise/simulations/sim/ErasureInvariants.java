@@ -42,7 +42,6 @@ final class ErasureInvariants {
     private final Map<SimNode, MemberTable> membersAtPass = new HashMap<>();
 
     private final Map<Erasure, MemberTable> membersAtCompletion = new HashMap<>();
-
     private final Set<RegisterKey> recovered = new HashSet<>();
 
     ErasureInvariants(World world, DisasterInvariants disasters) {
@@ -76,7 +75,6 @@ final class ErasureInvariants {
         for (PendingWrite write : writes) {
             RegisterKey key = write.key();
             LwwRegister held = node.register(key);
-
             world.trace.log(node.index, world.shardOf(key), () -> "erasure writes " + EventTrace.key(key));
             if (key.subject().relation() != Relation.ERASURE
                     && requested.stream().noneMatch(erasure -> mayChange(erasure, key, held))) {

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 final class ChangeDescriber {
     private final SharedServices shared;
     private final RegisterReader reader;
-
     private final Map<String, String> postAuthors = new HashMap<>();
     private final Map<Subject, Context> likedComments = new HashMap<>();
 

@@ -83,7 +83,6 @@ public final class ChangeLines {
             json.writeRawValue(content.value());
         }
         Context context = change.context();
-
         writeIfNotEmpty(json, "post_author", context.postAuthor());
         writeIfNotEmpty(json, "parent_author", context.parentAuthor());
         writeIfNotEmpty(json, "reply_to_author", context.replyToAuthor());

@@ -19,7 +19,6 @@ import java.util.List;
 
 /** The routes for the authors of posts: comment settings, pins and hidden words. */
 final class AuthorRoutes {
-
     private final CommentAdmission admission;
     private final Services services;
 
@@ -29,7 +28,6 @@ final class AuthorRoutes {
     private record WordList(List<String> words) {}
 
     AuthorRoutes(SharedServices shared, CommentAdmission admission) {
-
         this.admission = admission;
         this.services = shared.services();
     }

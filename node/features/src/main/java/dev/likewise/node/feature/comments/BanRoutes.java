@@ -36,7 +36,6 @@ final class BanRoutes {
     }
 
     BanRoutes(SharedServices shared) {
-
         this.services = shared.services();
     }
 

@@ -43,14 +43,12 @@ final class CommentAdmission {
     private final Clock clock;
     private final CommentLimits limits;
     private final FilterHook filter;
-
     private final ObjIntConsumer<String> userWordsLimit;
     private final ObjIntConsumer<Request> addressWordsLimit;
     private final EnumCounters<CommentEvent> events;
 
     CommentAdmission(SharedServices shared, EnumCounters<CommentEvent> events) {
         CommentSettings settings = shared.services().settings().comments();
-
         this.clock = shared.services().clock();
         this.limits = new CommentLimits(shared.services());
         this.filter = shared.admission().filter();

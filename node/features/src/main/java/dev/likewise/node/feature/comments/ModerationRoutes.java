@@ -103,7 +103,6 @@ final class ModerationRoutes {
     ModerationRoutes(
             SharedServices shared, CommentAdmission admission, EnumCounters<CommentEvent> events, AuthorRules rules) {
         this.rules = rules;
-
         this.services = shared.services();
         this.admission = admission;
         this.events = events;

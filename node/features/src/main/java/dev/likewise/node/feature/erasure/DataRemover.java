@@ -34,7 +34,6 @@ final class DataRemover {
     enum Remainder {
         /** The pass has changed a comment or something attached to one, which other members may still be copying. */
         COPIES,
-
         NOTHING
     }
 

@@ -309,7 +309,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
                         .clusterOf(name)
                         .equals(before.members().cluster());
         if (!allowEmpty && !dropped.keepsAny(before, kept, isReplacement)) {
-            throw new IllegalStateException(describeLoss(kept));
+            throw new IllegalStateException(describeLoss());
         }
         // A write that arrived after the scan would be deleted without being saved.
         engine.writes().restrictTo(kept, state.splitting());
@@ -337,7 +337,7 @@ public final class LocalCell implements OwnCell, EngineListener, Monitored, Auto
                 .map(best -> new Offer(best.map(), servedElsewhere.get().isPresent(), best.otherCells()));
     }
 
-    private String describeLoss(UserRange kept) {
+    private String describeLoss() {
         return "this node has no data that cell " + name
                 + " had before, so all likes, blocks, bans and settings of its users would be gone, and so would the comments,"
                 + " base counts and settings of its posts. Their hidden counts would become public."

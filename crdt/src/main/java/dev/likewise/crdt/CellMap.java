@@ -74,7 +74,7 @@ public final class CellMap {
      * @param from the first position of the cell's user range
      * @param urls the admin ports of the cell's nodes, each {@code http[s]://host:port}
      * @param clusters for a committed cell, the {@link ClusterId} of each cluster that has held its data, ending with
-     *     the one that does now; otherwise empty. Only a recovery adds to them. Those of the first cell begin with
+     *     the one that does now; otherwise empty. Only a recovery adds to them. Those of the cell at position 0 begin with
      *     the founder of the {@linkplain #installation installation}.
      * @param voters for a cell that a split has committed, the ids of the members at the cutover, whose writes had all
      *     reached both halves; otherwise empty
@@ -284,10 +284,10 @@ public final class CellMap {
 
     /** Returns the cluster that has founded the installation. Maps of different installations are kept apart. */
     public ClusterId installation() {
-        return clustersOfFirstCell().findFirst().orElse(ClusterId.NONE);
+        return clustersAtStart().findFirst().orElse(ClusterId.NONE);
     }
 
-    /** Returns the map of a new installation, in which a cluster has recovered the first cell of this one. */
+    /** Returns the map of a new installation, in which a cluster has recovered the cell at position 0 of this one. */
     public CellMap refoundedBy(ClusterId cluster) {
         CellAssignment old = entry(cellOf(0).name()).orElseThrow();
         List<String> clusters = new ArrayList<>(old.clusters());
@@ -298,11 +298,10 @@ public final class CellMap {
 
     /** Returns whether this installation was {@linkplain #refoundedBy refounded} from that of another map. */
     public boolean descendsFrom(CellMap other) {
-        return !installation().equals(other.installation())
-                && clustersOfFirstCell().anyMatch(other.installation()::equals);
+        return !installation().equals(other.installation()) && clustersAtStart().anyMatch(other.installation()::equals);
     }
 
-    private Stream<ClusterId> clustersOfFirstCell() {
+    private Stream<ClusterId> clustersAtStart() {
         return entries.stream()
                 .filter(entry -> entry.from() == 0)
                 .flatMap(entry -> entry.clusters().stream())
@@ -353,7 +352,7 @@ public final class CellMap {
     }
 
     /**
-     * Returns the cell that owns a position, or the first cell for {@link UserRange#ANYWHERE}.
+     * Returns the cell that owns a position, or any cell for {@link UserRange#ANYWHERE}.
      *
      * @throws IllegalStateException if the map is not {@linkplain #isComplete complete}
      */

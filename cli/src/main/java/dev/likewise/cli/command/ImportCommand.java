@@ -214,7 +214,7 @@ public final class ImportCommand extends ClientCommand {
                         + ":target=post"));
     }
 
-    /** Compares the first cells, because the cells of one installation may have different ids. */
+    /** Compares the same cell of each, because the cells of one installation may have different ids. */
     private static void requireOneCluster(List<CellNodes> regions) {
         List<String> clusters = regions.stream()
                 .map(cells -> cells.parts().get(0).node().status().value())

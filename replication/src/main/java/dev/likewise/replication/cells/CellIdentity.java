@@ -106,7 +106,7 @@ public record CellIdentity(ReplicaId self, MemberTable members) {
      * cluster, which keeps only the users of that cell.
      *
      * <p>The cluster enters an installation only while a running cell of it is in reach. Without one, a disaster looks
-     * like a rehearsal behind a firewall, so the first cell founds a new installation, which the old one ignores.
+     * like a rehearsal behind a firewall, so the recovery founds a new installation, which the old one ignores.
      *
      * @param offer what gateways have recently sent. The map in a backup may be outdated, and only a gateway can tell
      *     whether the cell is lost.

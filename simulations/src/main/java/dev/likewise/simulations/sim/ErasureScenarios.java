@@ -158,7 +158,7 @@ final class ErasureScenarios extends Scenarios {
     void copiesDuringAnErasure() {
         startWithDisasters(PLAN);
         FeatureWorkload users = new FeatureWorkload(cluster.world);
-        RegisterKey reply = replyOfUser(users);
+        RegisterKey reply = replyOfUser(users, Cluster.POST);
         stall(0, 1, USER, reply);
         stall(2, 1, USER, reply);
         eraseAndExpectToWait(0, USER, 1);
@@ -180,7 +180,7 @@ final class ErasureScenarios extends Scenarios {
     void reportBeforeARemoteErasure() {
         startWithDisasters(PLAN);
         FeatureWorkload users = new FeatureWorkload(cluster.world);
-        RegisterKey reply = replyOfUser(users);
+        RegisterKey reply = replyOfUser(users, Cluster.POST);
         users.report(cluster.world.node(0), reply, "bob");
         cluster.run(REPLICATION_MILLIS);
         cluster.isolate(2);
@@ -198,8 +198,8 @@ final class ErasureScenarios extends Scenarios {
     @Script("a node erases a post, and loses its disk when all but the removal of a reply has replicated")
     void erasureLosesAReply() {
         startWithDisasters(PLAN);
-        RegisterKey reply = replyOfUser(new FeatureWorkload(cluster.world));
-        eraseAndLoseWorker(new Erasure(Erasure.Kind.POST, Cluster.POST), reply);
+        RegisterKey reply = replyOfUser(new FeatureWorkload(cluster.world), POST.id());
+        eraseAndLoseWorker(POST, reply);
     }
 
     @Script("an old dump is imported before the request arrives, while it is open, and after it is complete")
@@ -219,8 +219,8 @@ final class ErasureScenarios extends Scenarios {
         convergeTo(1);
     }
 
-    private RegisterKey replyOfUser(FeatureWorkload users) {
-        RegisterKey top = users.comment(cluster.world.node(0), Cluster.POST, "bob", VISIBLE);
+    private RegisterKey replyOfUser(FeatureWorkload users, String post) {
+        RegisterKey top = users.comment(cluster.world.node(0), post, "bob", VISIBLE);
         cluster.run(REPLICATION_MILLIS);
         RegisterKey reply =
                 users.reply(cluster.world.node(0), top, USER.id(), VISIBLE).orElseThrow();

@@ -17,9 +17,10 @@ final class IdentityScenarios extends Scenarios {
     @Script("two nodes have no protocol version in common; a third relays their likes until the older is upgraded")
     void upgradeSkipsARelease() {
         start(Plan.faultFree(3));
-        install(0, new Build("1.0", 1, 1));
-        install(1, new Build("1.1", 1, 2));
-        install(2, new Build("1.2", 2, 3));
+        int first = Build.current("").minProtocol();
+        install(0, new Build("1.0", first, first));
+        install(1, new Build("1.1", first, first + 1));
+        install(2, new Build("1.2", first + 1, first + 2));
         cluster.like(0, "ann");
         cluster.like(2, "bob");
         await("the likes are relayed", () -> cluster.counts().equals(List.of(2L, 2L, 2L)));
@@ -27,7 +28,7 @@ final class IdentityScenarios extends Scenarios {
                 "the oldest node names the remedy",
                 () -> cluster.world.node(0).process().gossip.status().stream()
                         .anyMatch(link -> link.rejected() && link.reason().contains("upgrade 1.0")));
-        install(0, new Build("1.1", 1, 2));
+        install(0, new Build("1.1", first, first + 1));
         convergeTo(2);
     }
 

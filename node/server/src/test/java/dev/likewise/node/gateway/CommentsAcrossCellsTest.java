@@ -107,7 +107,7 @@ class CommentsAcrossCellsTest {
                 String post = postIn(ofPost, cellsOfPosts.size(), user(ofAuthor, 0));
                 cellsOfPosts.put(post, List.of(ofPost, ofAuthor));
                 for (Client user : List.of(polite, blockedByAuthors, blockedByViewers)) {
-                    comment(user, post, user == polite ? "polite" : "rude");
+                    comment(user, post, user.equals(polite) ? "polite" : "rude");
                     user.like(post);
                 }
             }

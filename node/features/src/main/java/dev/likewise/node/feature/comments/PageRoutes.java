@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -225,8 +225,10 @@ final class PageRoutes {
         Map<String, Entry> entries = new HashMap<>();
         best(discussion).forEach(entry -> entries.put(entry.id(), entry));
         // The cached ranking is up to a second old and lacks the comments that only this viewer can see.
+        Map<String, CommentRow> newest = new HashMap<>();
         for (CommentRow row :
                 discussion.page(subject, true, "", limit, id -> false).rows()) {
+            newest.put(row.id(), row);
             entries.compute(row.id(), (id, known) -> rankings.score(row, known != null && known.authorReplied()));
         }
         Stream<String> best = entries.values().stream()
@@ -236,14 +238,21 @@ final class PageRoutes {
                 .sorted(Entry.BEST_FIRST)
                 .map(Entry::id);
         Map<String, CommentRow> page = new LinkedHashMap<>();
-        fill(page, Math.min(limit, Discussion.PINS_MAX), discussion, discussion.pins().stream(), PageRoutes::isVisible);
+        fill(page, Math.min(limit, Discussion.PINS_MAX), discussion.pins().stream(), id -> visible(discussion, id));
         fill(
                 page,
                 Math.min(limit, page.size() + OWN_MAX),
-                discussion,
                 recentOwn(discussion),
-                discussion::isWrittenByViewer);
-        fill(page, limit, discussion, best, row -> true);
+                id -> discussion
+                        .findTopLevel(id)
+                        .filter(discussion::isWrittenByViewer)
+                        .filter(discussion::isListed));
+        fill(
+                page,
+                limit,
+                best,
+                id -> Optional.ofNullable(newest.get(id))
+                        .or(() -> discussion.findTopLevel(id).filter(discussion::isListed)));
         return List.copyOf(page.values());
     }
 
@@ -259,24 +268,19 @@ final class PageRoutes {
                 .filter(id -> CommentIds.millis(id) > services.clock().millis() - OWN_AGE_MAX_MILLIS);
     }
 
-    /** Adds those of the given comments that the viewer can see, until the page has {@code size} rows. */
+    /** Adds those of the given comments that {@code find} returns, until the page has {@code size} rows. */
     private static void fill(
-            Map<String, CommentRow> page,
-            int size,
-            Discussion discussion,
-            Stream<String> ids,
-            Predicate<CommentRow> wanted) {
+            Map<String, CommentRow> page, int size, Stream<String> ids, Function<String, Optional<CommentRow>> find) {
         ids.takeWhile(id -> page.size() < size)
                 .filter(id -> !page.containsKey(id))
-                .forEachOrdered(id -> discussion
-                        .findTopLevel(id)
-                        .filter(wanted)
-                        .filter(discussion::isListed)
-                        .ifPresent(row -> page.put(id, row)));
+                .forEachOrdered(id -> find.apply(id).ifPresent(row -> page.put(id, row)));
     }
 
-    private static boolean isVisible(CommentRow row) {
-        return row.status().apparent() == CommentStatus.VISIBLE;
+    private static Optional<CommentRow> visible(Discussion discussion, String id) {
+        return discussion
+                .findTopLevel(id)
+                .filter(row -> row.status().apparent() == CommentStatus.VISIBLE)
+                .filter(discussion::isListed);
     }
 
     /** Returns the cached ranking, and the viewer's blocked comments where they would rank if they were visible. */
@@ -300,13 +304,13 @@ final class PageRoutes {
             discussion.setAuthor(rankings.authorOf(post));
             Stream<String> ids =
                     Stream.concat(discussion.pins().stream(), best(discussion).map(Entry::id));
-            fill(page, wanted, discussion, ids, PageRoutes::isVisible);
+            fill(page, wanted, ids, id -> visible(discussion, id));
         }
         if (page.size() < wanted) {
             // Fall back to the newest comments, so that a post's first comments appear before the next refresh.
             Stream<String> newest = shared.reader().elementsBefore(subject, "", COMMENTS_PER_PAGE).stream()
                     .map(PresentElement::element);
-            fill(page, wanted, discussion, newest, PageRoutes::isVisible);
+            fill(page, wanted, newest, id -> visible(discussion, id));
         }
         return Ids.utf8(",\"comment_count\":" + count + ",\"comments\":"
                 + Json.text(CommentResponse.of(discussion, page.values())));

@@ -15,6 +15,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,7 +26,9 @@ import java.util.function.Function;
  * be applied in any order. Not thread-safe; blocks on disk reads.
  */
 final class DataRemover {
-    private static final List<Relation> OF_POST = erasedByKey(Relation::subject, IdType.POST);
+    private static final List<Relation> OF_POST = erasedByKey(Relation::subject, IdType.POST).stream()
+            .filter(relation -> relation != Relation.HIDES_COUNT)
+            .toList();
     private static final List<Relation> OF_USER = erasedByKey(Relation::subject, IdType.USER);
     private static final List<Relation> WITH_USER = erasedByKey(Relation::element, IdType.USER);
     private static final List<Relation> OF_COMMENT = erasedByKey(Relation::subject, IdType.POST_AND_COMMENT);
@@ -63,7 +66,7 @@ final class DataRemover {
                 .toList();
     }
 
-    /** Makes one pass over the data of a user or post. */
+    /** Makes one pass over the data of a user or post, except for {@link #hidingFlags}. */
     Remainder removeData(Erasure erasure) {
         foundCopies = false;
         removeNamed(erasure);
@@ -73,6 +76,15 @@ final class DataRemover {
             removePost(erasure.id());
         }
         return foundCopies ? Remainder.COPIES : Remainder.NOTHING;
+    }
+
+    /** Returns the register that hides the count of a post, if this cell has one. */
+    List<RegisterKey> hidingFlags(Erasure erasure) {
+        List<RegisterKey> flags = new ArrayList<>();
+        if (erasure.kind() == Erasure.Kind.POST) {
+            store.forEachKey(new Subject(Relation.HIDES_COUNT, erasure.id()), flags::add);
+        }
+        return flags;
     }
 
     private void removeNamed(Erasure erasure) {
@@ -138,7 +150,7 @@ final class DataRemover {
     }
 
     /** A damaged element index can have rows without a register, which must not count as removals. */
-    private void remove(RegisterKey key) {
+    void remove(RegisterKey key) {
         Optional<LwwRegister> current = store.register(key);
         // An unreadable register is overwritten too: its key has the ids, and it may be present on other nodes.
         if (current.map(LwwRegister::present).orElse(true)) {

@@ -2,6 +2,7 @@ package dev.likewise.node.feature.erasure;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
@@ -42,6 +43,12 @@ public final class ErasureRounds {
 
     /** How far a peer whose clock is ahead can move the timestamps of removals and proofs. */
     private static final long AHEAD_MAX_MICROS = TimeUnit.HOURS.toMicros(1);
+
+    /**
+     * How long the count of an erased post stays hidden at least. No barrier includes the other cells, the gateways'
+     * caches or the consumers of the feed, which would reveal the likes that they still have.
+     */
+    private static final long HIDDEN_MIN_MICROS = TimeUnit.SECONDS.toMicros(10);
 
     /**
      * The state of the node at the start of a pass.
@@ -164,6 +171,15 @@ public final class ErasureRounds {
         forEachOwnRequest(node, writes, (request, remover) -> {
             Remainder previous = last.remove(request);
             Remainder remainder = remover.removeData(request.erasure());
+            List<RegisterKey> flags = remover.hidingFlags(request.erasure());
+            if (!flags.isEmpty()) {
+                remainder = Remainder.COPIES;
+                // The absolute value keeps a wrong clock from delaying the erasure for longer.
+                if (previous != null
+                        && Math.abs(node.wallMicros() - request.stamp().time().micros()) >= HIDDEN_MIN_MICROS) {
+                    flags.forEach(remover::remove);
+                }
+            }
             if (previous == Remainder.NOTHING && remainder == Remainder.NOTHING) {
                 writes.accept(completion(request));
                 completed[0]++;

@@ -67,6 +67,40 @@ class RemovalEdgeCasesTest {
         return new DataRemover(scan, STAMP.time(), write -> written.add(write.key())).removeData(erasure);
     }
 
+    private static PassContext aloneAt(long wallMicros) {
+        MemberTable members = MemberTable.EMPTY.with(STAMP.replica(), ClusterMember.UNKNOWN);
+        ShardView view = new ShardView(
+                0, VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0);
+        return new PassContext(
+                new Stability(STAMP.replica(), members, List.of(view), Set.of(), Map.of()),
+                UserRange.ALL,
+                false,
+                wallMicros);
+    }
+
+    @Test
+    void countOfAnErasedPostStaysHiddenUntilItsLikesHaveHadTimeToGoEverywhere() {
+        RegisterKey flag = RegisterKey.hideCount("p1");
+        RegisterKey like = RegisterKey.like("p1", "ann");
+        List.of(flag, like, new Erasure(Erasure.Kind.POST, "p1").requestKey())
+                .forEach(key -> put(key, CountingRule.put(0, Body.NONE)));
+        ErasureRounds rounds = new ErasureRounds(store, new ShardPlacement(1, 1));
+        for (int round = 0; round < 4; round++) {
+            rounds.pass(aloneAt(9_000_000), write -> written.add(write.key()));
+            rounds.passIsDurable();
+        }
+        assertThat(written).containsOnly(like);
+
+        // A node that starts over cannot know whether the other members have the removals.
+        rounds = new ErasureRounds(store, new ShardPlacement(1, 1));
+        rounds.pass(aloneAt(11_000_000), write -> written.add(write.key()));
+        rounds.passIsDurable();
+        assertThat(written).containsOnly(like);
+
+        rounds.pass(aloneAt(11_000_000), write -> written.add(write.key()));
+        assertThat(written).endsWith(like, flag);
+    }
+
     @Test
     void reportedTextIsRemovedAlthoughAnotherUserHasACommentWithTheSameId() {
         ReportedText copy = new ReportedText("ann", "hello");
@@ -98,11 +132,7 @@ class RemovalEdgeCasesTest {
     void copyThatArrivesDuringTheLastRoundDelaysTheCompletion() {
         Erasure erasure = new Erasure(Erasure.Kind.USER, "ann");
         ReportedText copy = new ReportedText("ann", "hello");
-        MemberTable members = MemberTable.EMPTY.with(STAMP.replica(), ClusterMember.UNKNOWN);
-        ShardView view = new ShardView(
-                0, VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0);
-        PassContext node = new PassContext(
-                new Stability(STAMP.replica(), members, List.of(view), Set.of(), Map.of()), UserRange.ALL, false, 2);
+        PassContext node = aloneAt(2);
         ErasureRounds rounds = new ErasureRounds(store, new ShardPlacement(1, 1));
         put(erasure.requestKey(), CountingRule.put(0, Body.NONE));
         for (int round = 0; round < 2; round++) {

@@ -30,7 +30,10 @@ final class DataRemover {
             .filter(relation -> relation != Relation.HIDES_COUNT)
             .toList();
     private static final List<Relation> OF_USER = erasedByKey(Relation::subject, IdType.USER);
-    private static final List<Relation> WITH_USER = erasedByKey(Relation::element, IdType.USER);
+    private static final List<Relation> WITH_USER = erasedByKey(Relation::element, IdType.USER).stream()
+            .filter(relation -> relation != Relation.BLOCKS)
+            .toList();
+
     private static final List<Relation> OF_COMMENT = erasedByKey(Relation::subject, IdType.POST_AND_COMMENT);
 
     /** The result of one pass for one id. */
@@ -66,7 +69,7 @@ final class DataRemover {
                 .toList();
     }
 
-    /** Makes one pass over the data of a user or post, except for {@link #hidingFlags}. */
+    /** Makes one pass over the data of a user or post, except for {@link #hidingRegisters}. */
     Remainder removeData(Erasure erasure) {
         foundCopies = false;
         removeNamed(erasure);
@@ -78,13 +81,17 @@ final class DataRemover {
         return foundCopies ? Remainder.COPIES : Remainder.NOTHING;
     }
 
-    /** Returns the register that hides the count of a post, if this cell has one. */
-    List<RegisterKey> hidingFlags(Erasure erasure) {
-        List<RegisterKey> flags = new ArrayList<>();
+    /** Returns the registers that hide the other data: the flag of a post's count, or the blocks against a user. */
+    List<RegisterKey> hidingRegisters(Erasure erasure) {
+        List<RegisterKey> keys = new ArrayList<>();
         if (erasure.kind() == Erasure.Kind.POST) {
-            store.forEachKey(new Subject(Relation.HIDES_COUNT, erasure.id()), flags::add);
+            store.forEachKey(new Subject(Relation.HIDES_COUNT, erasure.id()), keys::add);
+        } else {
+            store.forEachRow(erasure.id(), Relation.BLOCKS, keys::add);
         }
-        return flags;
+        return keys.stream()
+                .filter(key -> store.register(key).map(LwwRegister::present).orElse(true))
+                .toList();
     }
 
     private void removeNamed(Erasure erasure) {

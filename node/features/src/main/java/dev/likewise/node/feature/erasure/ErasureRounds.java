@@ -45,8 +45,8 @@ public final class ErasureRounds {
     private static final long AHEAD_MAX_MICROS = TimeUnit.HOURS.toMicros(1);
 
     /**
-     * How long the count of an erased post stays hidden at least. No barrier includes the other cells, the gateways'
-     * caches or the consumers of the feed, which would reveal the likes that they still have.
+     * How long a hidden count or a blocked user stays hidden at least. No barrier includes the other cells, the
+     * gateways' caches or the consumers of the feed, which would reveal the likes and comments that they still have.
      */
     private static final long HIDDEN_MIN_MICROS = TimeUnit.SECONDS.toMicros(10);
 
@@ -171,13 +171,13 @@ public final class ErasureRounds {
         forEachOwnRequest(node, writes, (request, remover) -> {
             Remainder previous = last.remove(request);
             Remainder remainder = remover.removeData(request.erasure());
-            List<RegisterKey> flags = remover.hidingFlags(request.erasure());
-            if (!flags.isEmpty()) {
+            List<RegisterKey> hiding = remover.hidingRegisters(request.erasure());
+            if (!hiding.isEmpty()) {
                 remainder = Remainder.COPIES;
                 // The absolute value keeps a wrong clock from delaying the erasure for longer.
                 if (previous != null
                         && Math.abs(node.wallMicros() - request.stamp().time().micros()) >= HIDDEN_MIN_MICROS) {
-                    flags.forEach(remover::remove);
+                    hiding.forEach(remover::remove);
                 }
             }
             if (previous == Remainder.NOTHING && remainder == Remainder.NOTHING) {

@@ -22,6 +22,7 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.feature.erasure.DataRemover.Remainder;
 import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
+import dev.likewise.node.service.Blocks;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.ShardView;
@@ -37,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** States of the store that the simulator produces rarely or never. */
 class RemovalEdgeCasesTest {
@@ -78,11 +81,12 @@ class RemovalEdgeCasesTest {
                 wallMicros);
     }
 
-    @Test
-    void countOfAnErasedPostStaysHiddenUntilItsLikesHaveHadTimeToGoEverywhere() {
-        RegisterKey flag = RegisterKey.hideCount("p1");
+    @ParameterizedTest
+    @CsvSource({"POST, p1", "USER, ann"})
+    void hiddenDataStaysHiddenUntilItHasHadTimeToGoEverywhere(Erasure.Kind kind, String id) {
+        RegisterKey flag = kind == Erasure.Kind.POST ? RegisterKey.hideCount("p1") : Blocks.key("bob", "ann");
         RegisterKey like = RegisterKey.like("p1", "ann");
-        List.of(flag, like, new Erasure(Erasure.Kind.POST, "p1").requestKey())
+        List.of(flag, like, new Erasure(kind, id).requestKey())
                 .forEach(key -> put(key, CountingRule.put(0, Body.NONE)));
         ErasureRounds rounds = new ErasureRounds(store, new ShardPlacement(1, 1));
         for (int round = 0; round < 4; round++) {
@@ -151,6 +155,7 @@ class RemovalEdgeCasesTest {
     void strayRowsOfTheElementIndexDoNotKeepAnErasureOpen() {
         put(COMMENT, Comment.DELETED.add(STAMP.time()));
         putStrayRow(ElementRow.of(RegisterKey.pin("p2", "c"), STAMP.time()));
+        putStrayRow(ElementRow.of(Blocks.key("bob", "ann"), STAMP.time()));
         LwwRegister earlier = new Comment(CommentStatus.VISIBLE, "ann", "hi")
                 .add(STAMP.time())
                 .apply(LwwRegister.NEVER, STAMP)

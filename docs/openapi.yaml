@@ -2086,6 +2086,7 @@ paths:
       description: Requires the scope `moderate`.
       parameters:
         - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/postQuery"
       responses:
         "200":
           $ref: "#/components/responses/Review"
@@ -3080,6 +3081,7 @@ paths:
       description: Equivalent to `GET /v1/moderation/comments/{id}`.
       parameters:
         - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/postQuery"
       responses:
         "200":
           $ref: "#/components/responses/Review"
@@ -3105,6 +3107,7 @@ paths:
       description: The response is 409 if the comment is deleted or no longer has the given `version`.
       parameters:
         - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/postQuery"
       requestBody:
         required: true
         content:

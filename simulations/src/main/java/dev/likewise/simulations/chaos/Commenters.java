@@ -146,7 +146,11 @@ final class Commenters {
 
     /** Returns the version that a moderator reads at a node, or that of the original text if the read fails. */
     private String versionAt(Site site, Sent comment) throws InterruptedException {
-        return context.send(request("GET", site.url() + "/v1/moderation/comments/" + comment.id(), MODERATOR, Map.of()))
+        return context.send(request(
+                        "GET",
+                        site.url() + "/v1/moderation/comments/" + comment.id() + "?post=" + comment.post(),
+                        MODERATOR,
+                        Map.of()))
                 .filter(response -> response.statusCode() == 200)
                 .map(response -> Http.json(response.body()).path("version").textValue())
                 .orElse(Comment.versionOf(comment.text()));

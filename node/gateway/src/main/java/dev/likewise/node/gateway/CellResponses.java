@@ -79,6 +79,14 @@ public final class CellResponses {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /** Like {@link #ifAvailable}, but also returns empty if the cell has disabled the feature, as during a rollout. */
+    public static <T> CompletableFuture<Optional<T>> ifServed(CompletableFuture<T> call) {
+        return ifAvailable(call)
+                .exceptionallyCompose(failure -> is(failure, ErrorCode.FEATURE_DISABLED)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
     /** Returns a future with the results of all futures, in order. */
     public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))

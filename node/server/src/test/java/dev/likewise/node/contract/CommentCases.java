@@ -54,7 +54,7 @@ public final class CommentCases {
                                 "a verdict",
                                 "PUT",
                                 "/v1/admin/comments/{id}/status",
-                                "/v1/admin/comments/" + cases.top + "/status")),
+                                "/v1/admin/comments/" + cases.top + "/status?post=p1")),
                         cases.queue("/v1/moderation/queue"),
                         cases.queue("/v1/admin/comments/queue"),
                         cases.review("/v1/moderation/comments/"),
@@ -348,7 +348,8 @@ public final class CommentCases {
     }
 
     private List<ApiCase> review(String path) {
-        ApiCase review = ApiCase.of("a comment that was edited after a report", "GET", path + "{id}", path + top);
+        ApiCase review =
+                ApiCase.of("a comment that was edited after a report", "GET", path + "{id}", path + top + "?post=p1");
         return List.of(
                 review.after(written("u2", top))
                         .after(done("u1", "POST", top + "/reports", "{\"reason\":\"spam\"}"))

@@ -63,7 +63,7 @@ class FieldFuzzTest {
             "POST " + COMMENT + "/reports?user={}",
             "PUT " + COMMENT + "/status",
             "GET /v1/moderation/queue?cursor={}",
-            "GET /v1/moderation/comments/{}",
+            "GET /v1/moderation/comments/{}?post={}",
             "PUT /v1/posts/{}/comment-settings",
             "PUT /v1/me/relations/shares/{}?user={}",
             "GET /v1/me/relations/saves?user={}&cursor={}",

@@ -18,6 +18,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -240,7 +243,7 @@ class CommentsAcrossCellsTest {
         Collections.reverse(recent);
         assertThat(recent).isEqualTo(ids);
         assertThat(app.get("/v1/moderation/queue").has("missing_cells")).isFalse();
-        assertThat(app.status("/v1/moderation/comments/" + CommentIds.generate(Instant.now())))
+        assertThat(app.status("/v1/moderation/comments/" + CommentIds.generate(Instant.now()) + "?post=p"))
                 .isEqualTo(404);
 
         stop("b");
@@ -253,13 +256,15 @@ class CommentsAcrossCellsTest {
                             .toString())
                     .isEqualTo("[\"b\"]");
         }
-        assertThat(app.status("/v1/moderation/comments/" + ids.get(1))).isEqualTo(503);
+        assertThat(app.status("/v1/moderation/comments/" + ids.get(1) + "?post=" + postIn("b", 0)))
+                .isEqualTo(503);
         Client admin = new Client(gateway.adminAddress(), "");
         String review = "/v1/admin/comments/" + ids.get(4);
         admin.ok(
                 "PUT",
-                review + "/status",
-                "{\"status\":\"filtered\",\"version\":" + admin.get(review).required("version") + "}");
+                review + "/status?post=" + postIn("c", 0),
+                "{\"status\":\"filtered\",\"version\":"
+                        + admin.get(review + "?post=" + postIn("c", 0)).required("version") + "}");
         admin.ok("DELETE", "/v1/admin/bans/" + banned.get(0), "");
         assertThat(admin.get("/v1/admin/comments/queue").findValuesAsText("id"))
                 .containsExactly(ids.get(0), ids.get(5), ids.get(6));
@@ -267,6 +272,73 @@ class CommentsAcrossCellsTest {
                 .isNotEmpty()
                 .doesNotContain(banned.get(0));
         assertThat(admin.status("/moderation")).isEqualTo(200);
+    }
+
+    @Test
+    void commentsWithOneIdUnderManyPostsAreDistinct() {
+        use(cells.config("us").with("duplicate-posts", "2"));
+        String id = CommentIds.generate(Instant.now().plusSeconds(30));
+
+        List<String> posts = new ArrayList<>(
+                IntStream.range(0, 110).mapToObj(i -> postIn("a", i)).toList());
+        // The last two are unsafe in a path.
+        posts.addAll(List.of(postIn("b", 0), postIn("c", 0), "a%2Fb%20c%2Bd", "%2E%2E"));
+        for (String post : posts) {
+            String parent = comment(app, post, "top").required("id").asText();
+            app.ok(
+                    "POST",
+                    comments(post),
+                    "{\"text\":\"" + SPAM + "\",\"parent\":\"" + parent + "\",\"id\":\"" + id + "\"}");
+        }
+
+        Client admin = new Client(gateway.adminAddress(), "");
+        for (String post : posts) {
+            JsonNode review = admin.get("/v1/admin/comments/" + id + "?post=" + post);
+            assertThat(review.required("status").asText()).isEqualTo(posts.indexOf(post) < 2 ? "visible" : "pending");
+            admin.ok(
+                    "PUT",
+                    "/v1/admin/comments/" + id + "/status?post=" + post,
+                    "{\"status\":\"deleted\",\"version\":" + review.required("version") + "}");
+        }
+        assertThat(admin.get("/v1/admin/comments/queue").required("comments")).isEmpty();
+        assertThat(admin.status("/v1/admin/comments/" + id)).isEqualTo(400);
+    }
+
+    @Test
+    void overlappingRetriesAreChargedOnce() {
+        use(cells.config("us").with("rate-comments", "2"));
+        Client user = user("a", 0);
+        String post = postIn("b", 0, user("c", 0));
+        String retried = "{\"text\":\"hi\",\"id\":\"" + CommentIds.generate(Instant.now()) + "\"}";
+
+        List<CompletableFuture<Integer>> statuses = Stream.generate(() -> CompletableFuture.supplyAsync(
+                        () -> user.call("POST", comments(post), retried).statusCode(),
+                        call -> new Thread(call).start()))
+                .limit(16)
+                .toList();
+
+        assertThat(statuses).map(CompletableFuture::join).containsOnly(200, 201);
+        assertThat(tryComment(user, post, "more").statusCode()).isEqualTo(201);
+    }
+
+    @Test
+    void cellWithoutCommentsIsMissingAndDoesNotFailTheOthers() {
+        cells.close();
+        cells = new TestCells(dir.resolve("rollout"));
+        cells.cell("a", "us");
+        cells.cell("b", config -> config.with("features", "likes"), "us");
+        use(cells.config("us"));
+        comment(user("a", 0), postIn("a", 0), "polite");
+
+        JsonNode feed = Client.of(gateway)
+                .get("/v1/likes?with=comments&posts=" + postIn("a", 0) + "," + postIn("b", 0))
+                .required("posts");
+        JsonNode recent = app.get("/v1/moderation/comments");
+
+        assertThat(texts(feed.required(postIn("a", 0)))).containsExactly("polite");
+        assertThat(feed.required(postIn("b", 0)).required("unavailable")).hasToString("[\"comments\"]");
+        assertThat(texts(recent)).containsExactly("polite");
+        assertThat(recent.required("missing_cells")).hasToString("[\"b\"]");
     }
 
     @Test

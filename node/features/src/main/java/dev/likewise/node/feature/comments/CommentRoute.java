@@ -97,6 +97,18 @@ public enum CommentRoute {
         }
     }
 
+    /**
+     * Returns the post of a request about comments. The routes of moderators have it in the query, because they must
+     * reach every comment, and some ids are unsafe in a path.
+     *
+     * @throws ServiceException 400 if it is missing or invalid
+     */
+    public static String postOf(Request request) {
+        return request.hasPath("post")
+                ? request.pathId("post")
+                : request.query().id("post");
+    }
+
     /** Returns the path of this route with these values for its parameters. */
     public String path(String... ids) {
         Iterator<String> values = List.of(ids).iterator();
@@ -106,7 +118,7 @@ public enum CommentRoute {
                         URLEncoder.encode(values.next(), StandardCharsets.UTF_8).replace("+", "%20"));
     }
 
-    /** Returns the routes of the admin port. Its {@link #SET_STATUS} has no post in its path. */
+    /** Returns the routes of the admin port. Its {@link #SET_STATUS} has the post in the query, like {@link #REVIEW}. */
     public static List<RouteSpec> adminTable(Function<CommentRoute, Route> handlers) {
         return Stream.of(
                         RouteSpec.get("/v1/admin/comments/queue", handlers.apply(LIST_QUEUE)),

@@ -126,17 +126,6 @@ public final class Discussion {
         this.session = session;
     }
 
-    /**
-     * Returns an anonymous view of the discussion that contains a comment or reply, or empty if it has not replicated
-     * here yet.
-     */
-    static Optional<Discussion> containing(RegisterReader reader, String id) {
-        return new CommentIndex(reader.reads())
-                .postsOf(id)
-                .findFirst()
-                .map(post -> new Discussion(reader, post, null, Session.EMPTY));
-    }
-
     /** Returns the name under which a session records that its user has written or deleted a comment. */
     static String sessionKey(String id) {
         return "~wrote:" + id;

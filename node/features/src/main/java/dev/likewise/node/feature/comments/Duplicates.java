@@ -68,7 +68,7 @@ final class Duplicates {
                                 print,
                                 SubjectHash.of(post),
                                 SubjectHash.of(user),
-                                SubjectHash.of(comment),
+                                SubjectHash.of(post + comment),
                                 nanos.getAsLong()))
                         .filter(this::add)
                         .isPresent();

@@ -60,9 +60,9 @@ final class Exchange implements Responder, Requester.Delegating {
         return reader;
     }
 
-    /** Returns the discussion under the post in the request's path. */
+    /** Returns the discussion under the post that the request names. */
     Discussion discussion(String viewer) {
-        return discussion(request.pathId("post"), viewer);
+        return discussion(CommentRoute.postOf(request), viewer);
     }
 
     Discussion discussion(String post, String viewer) {

@@ -143,10 +143,7 @@ final class ModerationRoutes {
 
     /** {@code PUT /v1/posts/{post}/comments/{id}/status}: by a moderator, or an approval by the post's author. */
     void setStatus(Request request, Exchange exchange) {
-        if (!request.hasPath("post")) {
-            setStatusAsAdmin(request, exchange);
-            return;
-        }
+
         Discussion discussion = exchange.discussion(request.caller().user());
         String id = CommentRequests.id(request);
         Verdict verdict = Verdict.parse(request);
@@ -191,21 +188,6 @@ final class ModerationRoutes {
             }
             respond(exchange, discussion, row);
         });
-    }
-
-    /** {@code PUT /v1/admin/comments/{id}/status}. */
-    private void setStatusAsAdmin(Request request, Exchange exchange) {
-        String id = CommentRequests.id(request);
-        Verdict verdict = Verdict.parse(request);
-        services.pool().run(exchange, () -> {
-            Discussion discussion =
-                    Discussion.containing(exchange.reader(), id).orElseThrow(ModerationRoutes::noSuchComment);
-            setStatus(request, exchange, discussion, id, verdict);
-        });
-    }
-
-    static ServiceException noSuchComment() {
-        return new ServiceException(ErrorCode.NOT_FOUND, "no such comment");
     }
 
     private void setStatus(Request request, Exchange exchange, Discussion discussion, String id, Verdict verdict) {

@@ -69,12 +69,10 @@ final class ReviewRoutes {
     /** {@code GET /v1/moderation/comments/{id}}. */
     void comment(Request request, Exchange exchange) {
         String id = CommentRequests.id(request);
-        services.respondFromDisk(exchange, () -> {
-            Discussion discussion =
-                    Discussion.containing(exchange.reader(), id).orElseThrow(ModerationRoutes::noSuchComment);
-            CommentRow row = discussion.find(id).orElseThrow(ModerationRoutes::noSuchComment);
-            return Responses.ok(Responses.PRIVATE, withReports(discussion, row));
-        });
+        Discussion discussion = exchange.discussion(null);
+        services.respondFromDisk(
+                exchange,
+                () -> Responses.ok(Responses.PRIVATE, withReports(discussion, discussion.require(id, any -> true))));
     }
 
     /** A deleted comment is shown with the author and the text that were reported, until its reports are closed. */

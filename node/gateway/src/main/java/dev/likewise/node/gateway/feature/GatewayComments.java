@@ -29,6 +29,7 @@ import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.http.server.KeyedLock;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -42,7 +43,8 @@ import dev.likewise.node.service.TapRoute;
 import dev.likewise.replication.proto.CommentCharge;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
-import io.netty.handler.codec.http.HttpMethod;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +71,10 @@ public final class GatewayComments implements Feature, PostExtra {
     private final CommentLimits limits;
     private final Cursor cursors;
 
-    private record Reviewed(String post) {}
+    private final KeyedLock<Addition> additions = new KeyedLock<>();
+
+    /** A new comment and its retries. They take turns, so that only the first is charged. */
+    private record Addition(String user, String post, ByteString body) {}
 
     public GatewayComments(Cells cells, SharedServices shared) {
         this.shared = shared;
@@ -115,14 +120,24 @@ public final class GatewayComments implements Feature, PostExtra {
                 throw services.credentials().missing();
             }
             route.requireScope(request, services.credentials());
-            CellResponses.relay(
-                    CellResponses.traced(request.context(), span -> {
-                        ForwardedRead.Builder call =
-                                request.toCell(rates.clientOf(request)).setOrigin(span.toOrigin());
-                        return dispatch(route, request, responder, call);
-                    }),
-                    responder);
+            if (route == CommentRoute.ADD) {
+                Addition addition = new Addition(
+                        request.caller().user(), request.pathText("post"), ByteString.copyFrom(request.body()));
+                additions.acquire(addition, responder, releasing -> respond(route, request, releasing));
+            } else {
+                respond(route, request, responder);
+            }
         };
+    }
+
+    private void respond(CommentRoute route, Request request, Responder responder) {
+        CellResponses.relay(
+                CellResponses.traced(request.context(), span -> {
+                    ForwardedRead.Builder call =
+                            request.toCell(rates.clientOf(request)).setOrigin(span.toOrigin());
+                    return dispatch(route, request, responder, call);
+                }),
+                responder);
     }
 
     /** The paths of the admin port are replaced by those of the public port, which is the only one that gateways reach. */
@@ -142,13 +157,11 @@ public final class GatewayComments implements Feature, PostExtra {
             return relay(Objects.requireNonNullElse(request.caller().user(), ""), route, request, responder, call);
         }
         String id = CommentIds.check("id", request.pathText("id"));
-        CompletableFuture<ForwardedReadResponse> review = review(id, call.clone());
-        return route == CommentRoute.REVIEW
-                ? review.thenApply(Response::of)
-                : review.thenCompose(found -> {
-                    String post = InternalRoutes.read(found, Reviewed.class).post();
-                    return relay(post, route, request, responder, call.setTarget(route.path(post, id)));
-                });
+        String post = CommentRoute.postOf(request);
+        String target = route == CommentRoute.REVIEW
+                ? route.path(id) + "?post=" + URLEncoder.encode(post, StandardCharsets.UTF_8)
+                : route.path(post, id);
+        return relay(post, route, request, responder, call.setTarget(target));
     }
 
     /**
@@ -187,9 +200,9 @@ public final class GatewayComments implements Feature, PostExtra {
         return isDuplicate;
     }
 
-    /** Runs a read in one cell, and returns empty if that is unreachable. Call it within {@link Cells#withMap}. */
+    /** Runs a read in one cell, and returns empty if that is unreachable or has disabled comments. Call it within {@link Cells#withMap}. */
     private CompletableFuture<Optional<ForwardedReadResponse>> read(Cell cell, String user, ForwardedRead call) {
-        return CellResponses.ifAvailable(new Attempts(
+        return CellResponses.ifServed(new Attempts(
                         attempt -> cells.request(
                                 cell, user, call.toBuilder().setAttempt(attempt).build()),
                         keys -> RemoteRegisters.read(cells, user, keys),
@@ -209,7 +222,8 @@ public final class GatewayComments implements Feature, PostExtra {
                             .map(response -> InternalRoutes.read(response, ModerationList.Part.class))
                             .toList();
                     if (parts.isEmpty()) {
-                        throw new ServiceException(ErrorCode.NOT_READABLE, "no cell is available");
+                        throw new ServiceException(
+                                ErrorCode.NOT_READABLE, "no cell is available and has enabled comments");
                     }
                     List<String> missing = IntStream.range(0, responses.size())
                             .filter(i -> responses.get(i).isEmpty())
@@ -217,35 +231,6 @@ public final class GatewayComments implements Feature, PostExtra {
                             .toList();
                     return query.respond(parts, missing, cursors);
                 }));
-    }
-
-    /** Asks every cell for a comment. It is missing only if all of them say so. */
-    private CompletableFuture<ForwardedReadResponse> review(String id, ForwardedRead.Builder asModerator) {
-        ForwardedRead call = asModerator
-                .setMethod(HttpMethod.GET.name())
-                .setTarget(CommentRoute.REVIEW.path(id))
-                .clearBody()
-                .build();
-        return cells.withMap(map -> {
-            List<CompletableFuture<Optional<ForwardedReadResponse>>> reads =
-                    map.cells().stream().map(cell -> read(cell, null, call)).toList();
-            return CellResponses.all(
-                            reads.stream().map(GatewayComments::unlessNotFound).toList())
-                    .thenApply(found -> found.stream()
-                            .flatMap(Optional::stream)
-                            .findFirst()
-                            .orElseThrow(() -> reads.stream().allMatch(CompletableFuture::isCompletedExceptionally)
-                                    ? new ServiceException(ErrorCode.NOT_FOUND, "no such comment")
-                                    : new ServiceException(
-                                            ErrorCode.NOT_READABLE,
-                                            "the comment may be in a cell that is unavailable")));
-        });
-    }
-
-    private static <T> CompletableFuture<Optional<T>> unlessNotFound(CompletableFuture<Optional<T>> read) {
-        return read.exceptionallyCompose(failure -> CellResponses.is(failure, ErrorCode.NOT_FOUND)
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : CompletableFuture.failedFuture(failure));
     }
 
     /** Returns whether only its idempotency record makes a retry of a write safe. Most routes ignore the key. */

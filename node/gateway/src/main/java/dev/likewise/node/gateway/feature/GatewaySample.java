@@ -6,7 +6,6 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.feature.sample.Liker;
 import dev.likewise.node.feature.sample.SampleExtra;
@@ -156,15 +155,13 @@ public final class GatewaySample implements SampleExtra.Source {
                 .setClient(ByteString.copyFrom(asker.client().address()))
                 .setBody(query.toByteString())
                 .build();
-        return cells.request(cell, viewerOf(query), read)
-                .thenApply(GatewaySample::parse)
-                .exceptionallyCompose(failure -> {
-                    if (!CellResponses.isUnavailable(failure)
-                            && !CellResponses.is(failure, ErrorCode.FEATURE_DISABLED)) {
-                        return CompletableFuture.failedFuture(failure);
+        return CellResponses.ifServed(cells.request(cell, viewerOf(query), read))
+                .thenApply(response -> {
+                    if (response.isPresent()) {
+                        return parse(response.get());
                     }
                     asker.values().markPartial();
-                    return CompletableFuture.completedFuture(emptyReply(query));
+                    return emptyReply(query);
                 });
     }
 

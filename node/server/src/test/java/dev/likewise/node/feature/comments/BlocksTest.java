@@ -1,6 +1,7 @@
 package dev.likewise.node.feature.comments;
 
 import static dev.likewise.node.feature.comments.Site.comments;
+import static dev.likewise.node.feature.comments.Site.review;
 import static dev.likewise.node.feature.comments.Site.textsIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -121,8 +122,7 @@ class BlocksTest extends SingleNodeFixture {
             assertThat(viewer.count(post)).isEqualTo(2);
             viewer.call("GET", comments(post) + "/" + id).is(404);
         }
-        assertThat(moderator.get("/v1/moderation/comments/" + id).get("status").asText())
-                .isEqualTo("blocked");
+        assertThat(moderator.get(review(post, id)).get("status").asText()).isEqualTo("blocked");
     }
 
     @Test
@@ -242,7 +242,7 @@ class BlocksTest extends SingleNodeFixture {
 
     private int reportsAfter(UserClient reporter, String id) {
         reporter.call("POST", comments(post) + "/" + id + "/reports").is(204);
-        return moderator.get("/v1/moderation/comments/" + id).get("reports").asInt();
+        return moderator.get(review(post, id)).get("reports").asInt();
     }
 
     private static List<String> users(UserClient viewer, String path) {

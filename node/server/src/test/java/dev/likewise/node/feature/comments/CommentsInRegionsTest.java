@@ -2,6 +2,7 @@ package dev.likewise.node.feature.comments;
 
 import static dev.likewise.node.feature.comments.Site.comments;
 import static dev.likewise.node.feature.comments.Site.eventually;
+import static dev.likewise.node.feature.comments.Site.review;
 import static dev.likewise.node.feature.comments.Site.textsIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,8 +107,7 @@ class CommentsInRegionsTest {
             UserClient moderator = site.as(node, "mod", "moderate");
             eventually(() -> {
                 assertThat(moderator.get("/v1/moderation/queue").toString()).doesNotContain(id);
-                assertThat(moderator.get("/v1/moderation/comments/" + id).toString())
-                        .doesNotContain("abuser", "a threat");
+                assertThat(moderator.get(review(post, id)).toString()).doesNotContain("abuser", "a threat");
             });
         }
     }

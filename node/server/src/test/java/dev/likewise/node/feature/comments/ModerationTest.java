@@ -1,6 +1,7 @@
 package dev.likewise.node.feature.comments;
 
 import static dev.likewise.node.feature.comments.Site.comments;
+import static dev.likewise.node.feature.comments.Site.review;
 import static dev.likewise.node.feature.comments.Site.textsIn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -157,7 +158,7 @@ class ModerationTest extends SingleNodeFixture {
         });
         reader.call(
                         "PUT",
-                        "/v1/admin/comments/" + id + "/status",
+                        "/v1/admin/comments/" + id + "/status?post=" + post,
                         Map.of("status", "visible", "version", Comment.versionOf("rude")))
                 .is(200);
         bob.call("POST", reports).is(204);
@@ -279,7 +280,10 @@ class ModerationTest extends SingleNodeFixture {
 
         for (String status : List.of("visible", "deleted")) {
             moderator.moderate(post, id, status, read).isProblem(409, "conflict");
-            reader.call("PUT", "/v1/admin/comments/" + id + "/status", Map.of("status", status, "version", read))
+            reader.call(
+                            "PUT",
+                            "/v1/admin/comments/" + id + "/status?post=" + post,
+                            Map.of("status", status, "version", read))
                     .isProblem(409, "conflict");
         }
         moderator
@@ -395,7 +399,7 @@ class ModerationTest extends SingleNodeFixture {
             assertThat(entry.get("author").asText()).isEqualTo("alice");
             assertThat(entry.get("text").asText()).isEqualTo("a threat");
             assertThat(entry.get("reasons").toString()).isEqualTo("[\"afraid\"]");
-            assertThat(moderator.get("/v1/moderation/comments/" + id)).isEqualTo(entry);
+            assertThat(moderator.get(review(post, id))).isEqualTo(entry);
         });
         for (UserClient other : List.of(alice, bob, author, reader)) {
             for (String read : List.of(path, comments(post), comments(post) + "/" + top + "/replies")) {
@@ -409,7 +413,7 @@ class ModerationTest extends SingleNodeFixture {
 
         assertThat(queue()).isEmpty();
         assertThat(storedCopies(id)).isEmpty();
-        assertThat(moderator.get("/v1/moderation/comments/" + id).toString()).doesNotContain("threat", "alice");
+        assertThat(moderator.get(review(post, id)).toString()).doesNotContain("threat", "alice");
     }
 
     @Test
@@ -417,9 +421,8 @@ class ModerationTest extends SingleNodeFixture {
         String id = alice.comment(post, "hidden");
         moderator.moderate(post, id, "filtered").is(200);
 
-        assertThat(moderator.get("/v1/moderation/comments/" + id).get("text").asText())
-                .isEqualTo("hidden");
-        author.call("GET", "/v1/moderation/comments/" + id).isProblem(403, "insufficient-scope");
+        assertThat(moderator.get(review(post, id)).get("text").asText()).isEqualTo("hidden");
+        author.call("GET", review(post, id)).isProblem(403, "insufficient-scope");
     }
 
     @Test

@@ -195,7 +195,7 @@ public final class Site implements AutoCloseable {
 
         /** Sets the status of the version that this node currently has. */
         Response moderate(String post, String id, String status) {
-            JsonNode current = as(node, "reviewer", "moderate").get("/v1/moderation/comments/" + id);
+            JsonNode current = as(node, "reviewer", "moderate").get(review(post, id));
             return moderate(post, id, status, current.path("version").asText(Comment.versionOf("")));
         }
 
@@ -214,6 +214,10 @@ public final class Site implements AutoCloseable {
         long count(String post) {
             return get(comments(post)).get("count").asLong();
         }
+    }
+
+    static String review(String post, String id) {
+        return "/v1/moderation/comments/" + id + "?post=" + post;
     }
 
     static String comments(String post) {

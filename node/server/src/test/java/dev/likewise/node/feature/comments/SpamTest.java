@@ -2,6 +2,7 @@ package dev.likewise.node.feature.comments;
 
 import static dev.likewise.node.feature.comments.Site.comments;
 import static dev.likewise.node.feature.comments.Site.eventually;
+import static dev.likewise.node.feature.comments.Site.review;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -59,21 +60,14 @@ class SpamTest extends SingleNodeFixture {
     @Test
     void recentListHasEveryUndeletedCommentByWhenItsTextWasWritten() {
         String edited = spammer.comment(post, "harmless");
-        String hidden = alice.comment(site.post(node, "another"), "hidden");
+        String another = site.post(node, "another");
+        String hidden = alice.comment(another, "hidden");
         String reply = bob.reply(post, edited, "reply");
         alice.delete(post, alice.comment(post, "deleted")).is(204);
         String backdated = site.as(node, name, "posts:write")
                 .add(post, Map.of("text", "backdated", "id", Site.idAt(System.currentTimeMillis() - 3_600_000)));
         spammer.edit(post, edited, "spam").is(200);
-        moderator
-                .moderate(
-                        moderator
-                                .get("/v1/moderation/comments/" + hidden)
-                                .get("post")
-                                .asText(),
-                        hidden,
-                        "filtered")
-                .is(200);
+        moderator.moderate(another, hidden, "filtered").is(200);
 
         assertThat(all(RECENT, "id"))
                 .startsWith(edited, backdated, reply, hidden)
@@ -196,10 +190,7 @@ class SpamTest extends SingleNodeFixture {
         appeal(spammer, hidden).isProblem(403, "banned");
         spammer.call("DELETE", like).is(200);
         spammer.call("PUT", like).isProblem(403, "banned");
-        assertThat(moderator
-                        .get("/v1/moderation/comments/" + own)
-                        .path("author_banned")
-                        .asBoolean())
+        assertThat(moderator.get(review(post, own)).path("author_banned").asBoolean())
                 .isTrue();
         spammer.delete(post, own).is(204);
         spammer.call("DELETE", BANS + "/" + name).isProblem(403, "insufficient-scope");

@@ -266,13 +266,14 @@ class AuditLogTest {
         var second = TestJson.tree(call(gateway.httpAddress(), ANN, "POST /v1/posts/q/comments", text)
                 .body());
         String id = first.get("id").asText();
-        String version = TestJson.tree(call(node.adminAddress(), moderator, "GET /v1/admin/comments/" + id, "")
-                        .body())
+        String version = TestJson.tree(
+                        call(node.adminAddress(), moderator, "GET /v1/admin/comments/" + id + "?post=p", "")
+                                .body())
                 .get("version")
                 .asText();
         String verdict = "{\"status\":\"filtered\",\"version\":\"" + version + "\"}";
 
-        assertThat(call(node.adminAddress(), moderator, "PUT /v1/admin/comments/" + id + "/status", verdict)
+        assertThat(call(node.adminAddress(), moderator, "PUT /v1/admin/comments/" + id + "/status?post=p", verdict)
                         .status())
                 .isEqualTo(200);
         assertThat(call(gateway.httpAddress(), moderator, "DELETE /v1/posts/p/comments/" + id, "")

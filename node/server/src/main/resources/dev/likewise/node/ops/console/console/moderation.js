@@ -94,7 +94,7 @@ async function read() {
     // A page may be empty although the list continues.
     do {
       const page = await node.get(`${reading.path}limit=${PAGE}&cursor=${id(reading.cursor ?? "")}`);
-      fresh = (page.bans?.map(banItem) ?? page.comments.map((comment) => commentItem(comment))).filter((item) => ![...list.children].some((shown) => shown.dataset.id === item.dataset.id));
+      fresh = (page.bans?.map(banItem) ?? page.comments.map((comment) => commentItem(comment))).filter((item) => ![...list.children].some((shown) => shown.dataset.id === item.dataset.id && shown.dataset.post === item.dataset.post));
       reading.cursor = page.next_cursor;
       if (page.missing_cells) failure = `The list is incomplete, because these cells are unavailable: ${page.missing_cells.join(", ")}`;
     } while (reading.cursor && fresh.length === 0 && reading === view);
@@ -127,7 +127,7 @@ const linkTo = (author) => h("a", { href: "#author=" + id(author), title: "All c
 const badge = (words, className = "") => (words ? h("span", { className: "badge " + className, text: words }) : null);
 const quote = (label, words) => [h("p", { className: "muted", text: label }), h("blockquote", { dir: "auto", text: words })];
 const isHidden = (comment) => comment.status === "filtered" && comment.locked;
-const setStatus = (comment, status) => node.put(`/v1/admin/comments/${id(comment.id)}/status`, { status, version: comment.version });
+const setStatus = (comment, status) => node.put(`/v1/admin/comments/${id(comment.id)}/status?post=${id(comment.post)}`, { status, version: comment.version });
 
 /** Returns a function that runs one change at a time, and shows its failure in a note. */
 function saver(note) {
@@ -158,7 +158,7 @@ function banItem(ban) {
 function commentItem(comment, warning = "") {
   const { author } = comment;
   const isDeleted = comment.status === "deleted";
-  const item = h("li", { "data-id": comment.id, "data-author": author });
+  const item = h("li", { "data-id": comment.id, "data-post": comment.post, "data-author": author });
   const note = h("p", { className: "bad", role: "alert", text: warning });
   const save = saver(note);
 
@@ -228,7 +228,7 @@ async function hideAll(author, note) {
       for (const comment of page.comments.filter((each) => !isHidden(each) || each.appeal_reason !== undefined)) {
         await setStatus(comment, "filtered");
         text(note, `Hidden so far: ${plural(++hidden, "comment")}`);
-        if (view.isQueue) list.querySelectorAll(`[data-id="${comment.id}"]`).forEach((item) => remove(item, ""));
+        if (view.isQueue) list.querySelectorAll(`[data-id="${comment.id}"][data-post="${CSS.escape(comment.post)}"]`).forEach((item) => remove(item, ""));
       }
       if (page.missing_cells) throw new Error(`cell ${page.missing_cells[0]} is unavailable`);
       cursor = page.next_cursor;
@@ -241,7 +241,7 @@ async function hideAll(author, note) {
 
 /** Shows a comment's current state. The focus goes to its text, so that a repeated key press cannot decide on it unread. */
 async function refresh(item, warning) {
-  const current = await node.get(`/v1/admin/comments/${id(item.dataset.id)}`).catch((problem) => (problem.status === 404 ? { status: "deleted" } : Promise.reject(problem)));
+  const current = await node.get(`/v1/admin/comments/${id(item.dataset.id)}?post=${id(item.dataset.post)}`).catch((problem) => (problem.status === 404 ? { status: "deleted" } : Promise.reject(problem)));
   // A deleted comment keeps its author only while its reports are open.
   if (!current.author) return remove(item, `The comment of ${item.dataset.author} was deleted in the meantime.`);
   const hadFocus = item.contains(document.activeElement);

@@ -101,7 +101,7 @@ public final class Problems {
             case WRONG_CLUSTER -> type(code, 409, "The cursor belongs to another cluster");
             case EVENTS_GONE -> type(code, 410, "The requested events are no longer retained");
             case CONTENT_TOO_LARGE -> type(code, 413, "The body is too large");
-            case MISDIRECTED -> type(code, 421, "The user belongs to another cell");
+            case MISDIRECTED -> type(code, 421, "The data belongs to another cell");
             case IDEMPOTENCY_KEY_REUSED -> type(code, 422, "The idempotency key was used for a different request");
             case TOO_MANY_REQUESTS -> type(code, 429, "The rate limit is exceeded");
             case INTERNAL_ERROR -> type(code, 500, "An internal error occurred");

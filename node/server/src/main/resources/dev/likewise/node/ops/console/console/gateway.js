@@ -51,7 +51,7 @@ function issuesOf(status) {
   const expired = metrics.all("likewise_certificate_remaining_seconds").filter(({ value }) => value <= 0);
   const down = status.cells.filter(({ name }) => !status.cells_not_reached.includes(name)).flatMap(({ links }) => links.filter(({ up }) => !up));
   return [
-    ...status.cells_not_reached.map((cell) => issue("critical", `no node of cell ${cell} can be reached`, "Writes by its users fail. The table shows why each link is down.", "likewisecellunreachable")),
+    ...status.cells_not_reached.map((cell) => issue("critical", `no node of cell ${cell} can be reached`, "Writes by its users fail, and so do the discussions of its posts and authors. The table shows why each link is down.", "likewisecellunreachable")),
     ...status.read_only_cells.map((cell) => issue("critical", `no node of cell ${cell} accepts writes`, "Open the page of one of its nodes.", "likewisenotwritable")),
     ...status.reasons.map((reason) => issue("critical", "this gateway is not ready", sentence(reason), "likewisecellunreachable")),
     ...expired.map(({ labels }) => issue("critical", `the certificate in ${labels.setting} has expired`, "Replace it and its key.", "likewisecertificateexpiring")),

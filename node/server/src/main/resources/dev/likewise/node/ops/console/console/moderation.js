@@ -57,7 +57,7 @@ export async function main() {
   // A click on the current tab changes no URL, but should load what is new.
   const onclick = ({ target }) => target.ariaCurrent && show();
   tabs.append(...Object.entries(VIEWS).map(([name, { tab }]) => h("a", { href: "#" + name, text: tab, onclick })));
-  document.body.append(bar, h("main", { className: "queue" }, tabs, h("div", {}, heading, help), list, empty, errorLine, more, statusLine));
+  document.body.append(bar, h("main", { className: "queue" }, tabs, h("div", {}, heading, help), errorLine, list, empty, more, statusLine));
   addEventListener("hashchange", () => {
     show();
     heading.focus();
@@ -234,7 +234,7 @@ async function hideAll(author, note) {
       cursor = page.next_cursor;
     } while (cursor);
   } catch (problem) {
-    text(errorLine, `${author} is banned, but only ${plural(hidden, "comment")} could be hidden: ${problem.message}. Repeat the ban to hide the rest.`);
+    text(errorLine, `${author} is banned, but only ${plural(hidden, "comment")} could be hidden: ${problem.message}. To hide the rest, lift the ban and repeat it.`);
     throw problem;
   }
 }

@@ -71,10 +71,10 @@ public final class GatewayComments implements Feature, PostExtra {
     private final CommentLimits limits;
     private final Cursor cursors;
 
-    private final KeyedLock<Addition> additions = new KeyedLock<>();
+    private final KeyedLock<Claim> claims = new KeyedLock<>();
 
-    /** A new comment and its retries. They take turns, so that only the first is charged. */
-    private record Addition(String user, String post, ByteString body) {}
+    /** The id or the idempotency key of a user's new comment. Its retries take turns, so that only one is charged. */
+    private record Claim(String user, String key) {}
 
     public GatewayComments(Cells cells, SharedServices shared) {
         this.shared = shared;
@@ -120,10 +120,15 @@ public final class GatewayComments implements Feature, PostExtra {
                 throw services.credentials().missing();
             }
             route.requireScope(request, services.credentials());
-            if (route == CommentRoute.ADD) {
-                Addition addition = new Addition(
-                        request.caller().user(), request.pathText("post"), ByteString.copyFrom(request.body()));
-                additions.acquire(addition, responder, releasing -> respond(route, request, releasing));
+            Optional<String> key = route == CommentRoute.ADD
+                    ? sentId(request)
+                            .or(() -> TapRoute.idempotencyKey(request).map(sent -> sent.high() + " " + sent.low()))
+                    : Optional.empty();
+            if (key.isPresent()) {
+                claims.acquire(
+                        new Claim(request.caller().user(), key.get()),
+                        responder,
+                        releasing -> respond(route, request, releasing));
             } else {
                 respond(route, request, responder);
             }
@@ -202,12 +207,14 @@ public final class GatewayComments implements Feature, PostExtra {
 
     /** Runs a read in one cell, and returns empty if that is unreachable or has disabled comments. Call it within {@link Cells#withMap}. */
     private CompletableFuture<Optional<ForwardedReadResponse>> read(Cell cell, String user, ForwardedRead call) {
-        return CellResponses.ifServed(new Attempts(
+        CompletableFuture<ForwardedReadResponse> read = new Attempts(
                         attempt -> cells.request(
                                 cell, user, call.toBuilder().setAttempt(attempt).build()),
                         keys -> RemoteRegisters.read(cells, user, keys),
                         write -> CompletableFuture.failedFuture(new IllegalStateException("a read is never charged")))
-                .run());
+                .run();
+        // Without another cell to serve, the error that names the setting is more useful.
+        return cells.map().cells().size() == 1 ? CellResponses.ifAvailable(read) : CellResponses.ifServed(read);
     }
 
     private CompletableFuture<Response> list(ModerationList query, ByteString client) {
@@ -233,14 +240,15 @@ public final class GatewayComments implements Feature, PostExtra {
                 }));
     }
 
+    private static Optional<String> sentId(Request request) {
+        return JsonBody.read(request.body(), WriteRoutes.CommentBody.class).id();
+    }
+
     /** Returns whether only its idempotency record makes a retry of a write safe. Most routes ignore the key. */
     private boolean dependsOnKey(CommentRoute route, Request request) {
         return switch (route) {
             case ADD ->
-                TapRoute.idempotencyKey(request).isPresent()
-                        && JsonBody.read(request.body(), WriteRoutes.CommentBody.class)
-                                .id()
-                                .isEmpty();
+                TapRoute.idempotencyKey(request).isPresent() && sentId(request).isEmpty();
             case LIKE, UNLIKE -> new TapRoute(shared, true).dependsOnKey(request);
             default -> false;
         };

@@ -292,11 +292,14 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Sets the status of a comment, unless its text has changed since {@link Review#version}. */
-    public NodeResponse<Comment> moderate(String id, String version, Comment.Status status) {
+    public NodeResponse<Comment> moderate(String post, String id, String version, Comment.Status status) {
         Map<String, String> verdict =
                 Map.of("version", version, "status", status.name().toLowerCase(Locale.ROOT));
         return port.call(
-                Request.write("PUT", PREFIX + "comments/{id}/status", id).json(verdict), Comment.class);
+                Request.write("PUT", PREFIX + "comments/{id}/status", id)
+                        .query("post", post)
+                        .json(verdict),
+                Comment.class);
     }
 
     /** Bans a user from the comments of all posts, until a time or until {@link #liftBan}. It replaces an earlier ban. */

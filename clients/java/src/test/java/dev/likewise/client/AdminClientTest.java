@@ -142,7 +142,7 @@ class AdminClientTest {
         Admin.Review review = admin.moderationQueue().stream().findFirst().orElseThrow();
         assertThat(review.comment().text()).contains("Buy now");
         assertThat(review.reasons()).containsExactly("spam");
-        assertThat(admin.moderate(id, review.version(), Comment.Status.FILTERED)
+        assertThat(admin.moderate(review.comment().post(), id, review.version(), Comment.Status.FILTERED)
                         .value()
                         .status())
                 .isEqualTo(Comment.Status.FILTERED);

@@ -357,7 +357,7 @@ class AuditorTest {
         assertThat(done(new Audits.Request(List.of("p1"), false)).drift())
                 .allMatch(AuditFinding::repaired)
                 .filteredOn(finding -> finding.kind() == FindingKind.OWN_ENTRY)
-                .extracting(finding -> finding.post().orElseThrow().id() + " " + finding.of())
+                .extracting(finding -> finding.post().orElseThrow().localId() + " " + finding.of())
                 .containsExactlyInAnyOrder("p1 visible comments", "c1 visible replies", "r1 comment likes");
         assertThat(auditor.summary().driftPosts()).isOne();
     }

@@ -304,12 +304,13 @@ class TracesTest {
                 expired,
                 likes -> assertThatThrownBy(() -> likes.self().like("zq7-post")).isInstanceOf(RejectedException.class));
 
+        // The accepted comment takes two calls to the cell, because the gateway charges it between them.
         await().until(() -> tree(comment).contains("commit")
                 && tree(comment)
                                 .lines()
                                 .filter(line -> line.endsWith("serve gateway"))
                                 .count()
-                        == 2
+                        == 3
                 && !tree(rejected).isEmpty());
         assertThat(Stream.concat(
                         EXPORTS.stream().map(export -> new String(export, StandardCharsets.ISO_8859_1)),

@@ -357,4 +357,17 @@ class CommentsAcrossCellsTest {
                 .contains("unavailable")
                 .doesNotContain("rude");
     }
+
+    @Test
+    void nodeRejectsReadingTheSettingsOfAnotherCellsPost() {
+        String path = "/v1/posts/" + postIn("a", 0, user("b", 0)) + "/settings";
+
+        assertThat(new Client(cells.get("a").get("us").httpAddress(), "")
+                        .get(path)
+                        .required("author")
+                        .asText())
+                .isEqualTo(user("b", 0).user());
+        assertThat(new Client(cells.get("b").get("us").httpAddress(), "").status(path))
+                .isEqualTo(421);
+    }
 }

@@ -54,6 +54,7 @@ final class SettingsRoutes {
 
     void getPostSettings(Request request, Responder responder) {
         String post = request.pathId("post");
+        services.writes().requireInThisCell(RegisterKey.hideCount(post));
         shared.reader()
                 .respondCold(
                         responder,

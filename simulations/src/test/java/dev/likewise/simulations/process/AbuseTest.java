@@ -85,11 +85,13 @@ class AbuseTest {
                 "--auth=jwt,visitor",
                 "--jwt-secret-file=" + Files.writeString(home.resolve("secret"), "s".repeat(32)),
                 "--visitor-key-file=" + Files.writeString(home.resolve("key"), "v".repeat(32)),
-                "--drain-notice=0ms");
-        // One address prepares all large comments, and one attacker's token stands for any number of visitors.
+                "--drain-notice=0ms",
+                // One address prepares all large comments.
+                "--rate-comments=0");
+        // One attacker's token stands for any number of visitors.
         node = new NodeProcess(home, "us")
                 .with(access.toArray(String[]::new))
-                .with("--rate-comments=0", "--rate-views=0")
+                .with("--rate-views=0")
                 .wrappedIn(SMALL.toArray(String[]::new));
     }
 

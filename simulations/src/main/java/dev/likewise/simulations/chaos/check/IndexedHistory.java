@@ -167,16 +167,22 @@ public final class IndexedHistory {
 
     /**
      * Returns a version as the response to its tap stated it. A node that rebuilds a damaged store recovers its
-     * unreplicated writes with their timestamps, but under its new incarnation, which ends the version (ADR 0046).
+     * unreplicated writes with their timestamps, but under its new incarnation, which ends the version (ADR 0046). If
+     * two nodes execute a tap that states its time, both copies have that timestamp, and the higher node's wins (ADR
+     * 0061).
      */
     String acknowledgedVersion(Pair pair, String version) {
         List<HistoryEvent.Tap> ofPair = taps.getOrDefault(pair, List.of());
         if (version.isEmpty() || ofPair.stream().anyMatch(tap -> tap.version().equals(version))) {
             return version;
         }
+        String time = version.split("@", 2)[0] + "@";
         String timeAndNode = version.substring(0, version.lastIndexOf('/') + 1);
         return ofPair.stream()
-                .filter(tap -> isAtRisk(tap) && tap.version().startsWith(timeAndNode))
+                .filter(tap -> (isAtRisk(tap) && tap.version().startsWith(timeAndNode))
+                        || (mayBeExecutedTwice(tap)
+                                && tap.version().startsWith(time)
+                                && tap.version().compareTo(version) < 0))
                 .map(HistoryEvent.Tap::version)
                 .findFirst()
                 .orElse(version);

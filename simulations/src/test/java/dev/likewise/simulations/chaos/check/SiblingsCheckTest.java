@@ -162,6 +162,26 @@ class SiblingsCheckTest {
     }
 
     @Test
+    void secondCopyMayWinOnlyWithTheSameTimestampAndState() {
+        HistoryEvent sameTime = new HistoryEvent.FinalRegister(ONE, "u", "p", true, version(5, TWO));
+        HistoryEvent laterTime = new HistoryEvent.FinalRegister(ONE, "u", "p", true, version(6, TWO));
+        HistoryEvent otherState = new HistoryEvent.FinalRegister(ONE, "u", "p", false, version(5, TWO));
+
+        assertThat(broken(Check.WINNERS, failedOver("region"), sameTime)).isEmpty();
+        assertThat(broken(Check.WINNERS, failedOver("region"), laterTime)).contains("no tap requested");
+        assertThat(broken(Check.WINNERS, failedOver("region"), otherState)).contains("no tap requested");
+        assertThat(broken(Check.WINNERS, like(ONE, "region"), sameTime)).contains("no tap requested");
+    }
+
+    @Test
+    void acknowledgedCopyMustSurviveBesideOneWithTheSameTimestamp() {
+        HistoryEvent acknowledged = tap(true, 1, FAILED_OVER, version(5, TWO), "region");
+        HistoryEvent lowerCopy = new HistoryEvent.FinalRegister(ONE, "u", "p", true, version(5, ONE));
+
+        assertThat(broken(Check.WINNERS, acknowledged, lowerCopy)).contains("has the older");
+    }
+
+    @Test
     void firstCopyMayWinOnlyIfTheAcknowledgedCopyIsLost() {
         HistoryEvent firstCopy = new HistoryEvent.FinalRegister(ONE, "u", "p", true, version(4, TWO));
 

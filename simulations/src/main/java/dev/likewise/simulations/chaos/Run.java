@@ -44,6 +44,12 @@ public final class Run {
     private static final Duration STABLE_PERIOD = Duration.ofSeconds(4);
 
     /**
+     * The time between the starts of two workloads if no request may fail. All nodes are cold at first and share one
+     * machine, so the first requests of all workloads together could exceed the clients' timeout.
+     */
+    private static final Duration RAMP_UP_STEP = Duration.ofSeconds(1);
+
+    /**
      * The parameters of a run.
      *
      * @param command the command line that repeats the run
@@ -162,8 +168,12 @@ public final class Run {
     private List<Callable<Void>> clients(SplittableRandom random) {
         List<Callable<Void>> clients = new ArrayList<>();
         double perSecond = (double) plan.perSecond() / plan.workloads().size();
+        long stepMillis = context.balancer().isPresent() ? RAMP_UP_STEP.toMillis() : 0;
         for (Workload workload : plan.workloads()) {
-            clients.addAll(workload.clients(context, commenters, perSecond, random.split()));
+            long delayMillis = stepMillis * plan.workloads().indexOf(workload);
+            for (Callable<Void> client : workload.clients(context, commenters, perSecond, random.split())) {
+                clients.add(() -> context.stop().pause(delayMillis) ? null : client.call());
+            }
         }
         if (plan.workloads().contains(Workload.FEED)) {
             for (Site site : context.sites()) {

@@ -202,6 +202,24 @@ final class ErasureScenarios extends Scenarios {
         eraseAndLoseWorker(POST, reply);
     }
 
+    @Script("a partitioned region replies to a comment that the erasure of its post has already removed")
+    void replyOutlivesItsErasedComment() {
+        startWithDisasters(PLAN);
+        FeatureWorkload users = new FeatureWorkload(cluster.world);
+        SimNode eraser = cluster.world.node(0);
+        RegisterKey comment = users.comment(eraser, POST.id(), "bob", VISIBLE);
+        cluster.run(REPLICATION_MILLIS);
+        cluster.isolate(2);
+        eraseAndExpectToWait(0, POST, 2);
+        cluster.require("the comment is removed", !eraser.register(comment).present());
+        RegisterKey reply =
+                users.reply(cluster.world.node(2), comment, "cy", VISIBLE).orElseThrow();
+        cluster.run(REPLICATION_MILLIS);
+        cluster.require(
+                "node 2 has the reply", cluster.world.node(2).register(reply).present());
+        complete(POST);
+    }
+
     @Script("an old dump is imported before the request arrives, while it is open, and after it is complete")
     void importDuringAnErasure() {
         startWithDisasters(PLAN);

@@ -35,7 +35,7 @@ enum StabilityMutation implements Mutation {
         }
     },
     /** The erasure of a post finds a reply only through its comment, which an earlier pass may have removed. */
-    ORPHANS_NOT_ERASED(Detector.scenario("interrupted-erasure-joins-its-cluster")) {
+    ORPHANS_NOT_ERASED(Detector.scenario("reply-outlives-its-erased-comment")) {
         @Override
         public List<PendingWrite> erasureWrites(List<PendingWrite> correct) {
             return correct.stream()

@@ -370,6 +370,12 @@ public final class WriteRoutes {
             admission.admitText(request, exchange, draft, exchange, status -> {
                 List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, text, status));
                 exchange.writer().writeNow(request, exchange, writes, result -> {
+                    if (result.kind() == WriteResult.Kind.SUPERSEDED) {
+                        // A verdict may have hidden the comment since the check above.
+                        CommentRow.of(row.key(), result.register())
+                                .filter(stored -> stored.status() != CommentStatus.DELETED)
+                                .ifPresent(stored -> requireEditable(discussion, stored));
+                    }
                     CommentRow edited = CommentRequests.requireChanged(row, result);
                     events.count(CommentEvent.EDITED);
                     services.respondFromDisk(

@@ -119,6 +119,17 @@ class FilterHookTest {
     }
 
     @Test
+    void editThatAVerdictOvertakesIsRejectedLikeALaterOne() throws Exception {
+        String id = alice.comment(post, "fine");
+        var edit = CompletableFuture.supplyAsync(() -> alice.edit(post, id, "hang"));
+        eventually(() -> assertThat(HOOK_REQUESTS).anyMatch(sent -> sent.contains(id) && sent.contains("hang")));
+
+        site.as(node, "mod", "moderate").moderate(post, id, "filtered").is(200);
+
+        edit.get().isProblem(403, "not-allowed");
+    }
+
+    @Test
     void filterReceivesTheAddressBehindTheProxyAndTheUserAgent() {
         String[] headers = {"X-Forwarded-For", "198.51.100.1, 2001:db8::7", "User-Agent", "Bot/" + "x".repeat(600)};
 

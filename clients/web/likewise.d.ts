@@ -33,6 +33,8 @@ export interface Profile {
   name: string | null;
   /** The URL of an image. */
   avatar: string | null;
+  /** The user's page, to which the name links: a relative, HTTP or HTTPS URL. Any other URL is ignored. */
+  url: string | null;
 }
 
 /** Profiles by user id. A user who is missing is shown by id. */

@@ -68,5 +68,5 @@ export function useProfile(user) {
     if (isCurrent) client?.profile(user).then((profile) => isCurrent && setReceived({ client, user, profile }));
     return () => { isCurrent = false; };
   }, [client, user]);
-  return received?.client === client && received.user === user ? received.profile : { name: null, avatar: null };
+  return received?.client === client && received.user === user ? received.profile : { name: null, avatar: null, url: null };
 }

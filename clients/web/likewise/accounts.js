@@ -1,21 +1,31 @@
 // What the page knows about its accounts and the nodes do not: the options `profiles` and `signIn`.
 
 import { BATCH_WINDOW_MS } from './protocol.js';
-import { h, internalsOf } from './shared.js';
+import { h, internalsOf, write } from './shared.js';
 
 const BATCH_MAX = 100; // users in one call of the page's function
 const RETRY_MS = 30_000; // how long after a failed call its users are not requested again
-const UNKNOWN = Object.freeze({ name: null, avatar: null });
+const UNKNOWN = Object.freeze({ name: null, avatar: null, url: null });
 
 /** Removes the characters that would break a line, or reverse the text after a name. */
 const plain = (name) => name.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, '').trim();
 
-function profileIn(found, user) {
-  const { name, avatar } = (found instanceof Map ? found.get(user) : Object.hasOwn(found, user) && found[user]) || {};
-  return { name: (typeof name === 'string' && plain(name)) || null, avatar: avatar ? `${avatar}` : null };
+/** Returns a relative, HTTP or HTTPS URL as a string, or null for any other value, such as a `javascript:` URL. */
+export function webUrl(url) {
+  if (!url || !(typeof url === 'string' || url instanceof URL)) return null;
+  try {
+    return /^https?:$/.test(new URL(url, 'http://none.invalid').protocol) ? `${url}` : null;
+  } catch {
+    return null;
+  }
 }
 
-/** The names and avatars of users, which are requested in batches and kept as long as the client. */
+function profileIn(found, user) {
+  const { name, avatar, url } = (found instanceof Map ? found.get(user) : Object.hasOwn(found, user) && found[user]) || {};
+  return { name: (typeof name === 'string' && plain(name)) || null, avatar: avatar ? `${avatar}` : null, url: webUrl(url) };
+}
+
+/** The names, avatars and profile links of users, which are requested in batches and kept as long as the client. */
 class Profiles {
   #options;
   #entries = new Map(); // by user: {profile, settled, retryAt}
@@ -83,6 +93,14 @@ const profilesByClient = new WeakMap();
 export function profilesOf(client) {
   if (!profilesByClient.has(client)) profilesByClient.set(client, new Profiles(internalsOf(client).options()));
   return profilesByClient.get(client);
+}
+
+/** Fills an element with a user's name, or with the id if there is none. It is a link if the profile has a URL. */
+export function showName(element, user, { name, url }, prefix = '') {
+  if ((element.firstElementChild?.getAttribute('href') ?? null) !== url) {
+    element.replaceChildren(url ? h('a', { part: 'profile', href: url }) : '');
+  }
+  write(element.firstElementChild ?? element, prefix + (name ?? user));
 }
 
 /** Fills an element of fixed size with a user's image, or with an initial if there is none or it fails to load. */

@@ -1,6 +1,6 @@
 // One comment of `<comment-list>`, with its buttons and its replies.
 
-import { showAvatar } from './accounts.js';
+import { showAvatar, showName } from './accounts.js';
 import { displayForm } from './display.js';
 import { arrange, h, icon, Toggle, write } from './shared.js';
 import { makeForm, RequestError } from './compose.js';
@@ -122,13 +122,16 @@ export class Comment {
       element.hidden = !text;
     };
     p.header.hidden = isDeleted;
-    write(p.name, isDeleted ? '' : this.#list.nameOf(data.author));
+    if (isDeleted) p.name.replaceChildren();
+    else showName(p.name, data.author, profiles.get(data.author));
     if (!isDeleted) showAvatar(p.avatar, data.author, profiles.get(data.author));
     show(p.author, data.author === postAuthor && words.author);
     show(p.pinned, data.pinned && words.pinned);
     write(p.time, words.time(Date.parse(data.at), this.#list.requests.now()) + (data.edited_at ? ` · ${words.edited}` : ''));
     p.time.dateTime = data.at;
-    show(p.mention, data.mention && `@${this.#list.nameOf(data.mention)}`);
+    p.mention.hidden = !data.mention;
+    if (data.mention) showName(p.mention, data.mention, profiles.get(data.mention), '@');
+    else p.mention.replaceChildren();
     write(p.words, (data.mention && !profiles.isEnabled ? ' ' : '') + (data.text ?? ''));
     p.text.hidden = isDeleted || this.#form?.opener === this.#buttons.edit;
     const appeal = { available: words.appealAvailable, pending: words.appealPending, rejected: words.appealRejected }[data.appeal];

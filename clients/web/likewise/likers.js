@@ -1,7 +1,7 @@
 // `<liker-list post="…">`: the users who like a post, with their reactions and a filter. elements.js loads this module
 // when such an element appears.
 
-import { profilesOf, showAvatar, signInControl } from './accounts.js';
+import { profilesOf, showAvatar, showName, signInControl } from './accounts.js';
 import { Requests } from './compose.js';
 import { displayForm } from './display.js';
 import { emojiOf, namesOf, Reactions } from './reactions.js';
@@ -196,7 +196,7 @@ class LikerList {
     arrange(p.filters, offered.map(([, button]) => button));
     for (const [user, { avatar, name }] of this.#rows) {
       const profile = this.#profiles.get(user);
-      write(name, profile.name ?? user);
+      showName(name, user, profile);
       showAvatar(avatar, user, profile);
     }
     arrange(p.list, [...this.#rows.values()].map(({ element }) => element));

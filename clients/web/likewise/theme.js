@@ -118,6 +118,8 @@ textarea::placeholder { color: var(--muted) }
 [part=comment] { margin-top: .9em }
 [part=comment] header, .facts { display: flex; flex-wrap: wrap; gap: 0 .5em; align-items: baseline }
 [part=name] { font-weight: 650; overflow-wrap: anywhere; min-width: 0 }
+[part=profile] { color: inherit; text-decoration: none; outline-offset: -2px }
+[part=profile]:hover { text-decoration: underline }
 [part=time] { font-size: .8em; color: var(--muted) }
 [part=badge] { padding: 0 .55em; border: 1px solid var(--line); border-radius: 1em; font-size: .75em }
 /* Stacked accents must not paint over other comments. */

@@ -3,7 +3,7 @@
 import { defineLikeButton } from 'likewise';
 import { equal, eventually, isTap, ok, placed, problem, world } from './fakes.js';
 
-const NOBODY = { name: null, avatar: null };
+const NOBODY = { name: null, avatar: null, url: null };
 
 /** Resolves to the profiles of these users, while the clock advances. */
 async function profilesOf({ clock, client }, ...users) {
@@ -35,7 +35,7 @@ export const tests = {
     };
     const made = world({ profiles });
     const users = Array.from({ length: 150 }, (_, i) => `u${i}`);
-    equal((await profilesOf(made, ...users, 'u0')).slice(0, 2), [{ name: 'Ann', avatar: '/ann.png' }, NOBODY]);
+    equal((await profilesOf(made, ...users, 'u0')).slice(0, 2), [{ name: 'Ann', avatar: '/ann.png', url: null }, NOBODY]);
     await made.clock.advance(600_000);
     await profilesOf(made, ...users);
     equal(calls, [100, 50]);
@@ -47,7 +47,7 @@ export const tests = {
       const made = world({ profiles: () => ((calls += 1) === 1 ? fail() : { u1: { name: 'Ann' } }) });
       equal([await profilesOf(made, 'u1'), await profilesOf(made, 'u1'), calls], [[NOBODY], [NOBODY], 1]);
       await made.clock.advance(30_000);
-      equal(await profilesOf(made, 'u1'), [{ name: 'Ann', avatar: null }]);
+      equal(await profilesOf(made, 'u1'), [{ ...NOBODY, name: 'Ann' }]);
     }
   },
 
@@ -55,6 +55,15 @@ export const tests = {
     const made = world({ profiles: () => ({ a: { name: 7 }, b: null, c: { name: '\u202eAnn\n' }, d: { name: '👩‍💻 שרה' } }) });
     const found = await profilesOf(made, 'constructor', 'a', 'b', 'c', 'd');
     equal(found.map(({ name }) => name), [null, null, null, 'Ann', '👩‍💻 שרה']);
+  },
+
+  async 'only a web address is accepted for a profile'() {
+    const safe = ['/u/ann', 'ann', '?user=javascript:1', 'https://site.example/ann', 'HTTP://site.example/'];
+    const unsafe = ['javascript:alert(1)', ' JaVa\nScript:alert(1)', '\x01javascript:1', 'data:text/html,x', 'blob:https://a.example/1',
+      'vbscript:x', 'http://', new URL('javascript:1'), ['javascript:1'], { toString: () => '/u' }, 7, ''];
+    const urls = [...safe, new URL('https://site.example/'), ...unsafe];
+    const found = await profilesOf(world({ profiles: () => ({ ...urls.map((url) => ({ url })) }) }), ...urls.keys());
+    equal(found.map(({ url }) => url), [...safe, 'https://site.example/', ...unsafe.map(() => null)]);
   },
 
   async 'only a web address is accepted for the sign-in'() {

@@ -204,6 +204,15 @@ export const tests = {
     equal(places(), before);
   },
 
+  async 'names and mentions link to profiles'() {
+    const profiles = () => ({ u2: { name: 'Ann', url: '/u/ann' }, u3: { url: '/u/3' }, u4: { name: '<a href=/x>Eve</a>', url: 'javascript:1' } });
+    const comments = [commentOf('a', 'one', { author: 'u2', mention: 'u3' }), commentOf('b', 'two', { author: 'u4', mention: 'u4' })];
+    const { clock, element, one } = await listing({ comments, profiles });
+    await eventually(clock, () => one('name').textContent === 'Ann');
+    const links = [...element.shadowRoot.querySelectorAll(':is([part=name], [part=mention]) a')];
+    equal(links.map((link) => [link.textContent, link.getAttribute('href')]), [['Ann', '/u/ann'], ['@u3', '/u/3']]);
+  },
+
   async 'an avatar that fails to load leaves the initial'() {
     const { clock, one } = await listing({ comments: [commentOf('a', 'one')], profiles: () => ({ u1: { name: 'éva', avatar: 'data:,' } }) });
     await eventually(clock, () => one('name').textContent === 'éva' && one('avatar').children.length === 0);

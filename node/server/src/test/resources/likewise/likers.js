@@ -93,9 +93,10 @@ export const tests = {
     const before = places();
     equal(texts('name'), 'a|b');
     const name = '<b>Ann</b> '.repeat(50).trim();
-    respond({ a: { name } });
+    respond({ a: { name, url: '/u/a' } });
     await clock.advance(10);
     equal([texts('name'), places()], [`${name}|b`, before]);
+    equal(all('[part=name] a').map((link) => link.getAttribute('href')), ['/u/a']);
   },
 
   async 'a hidden list reads nothing until it is shown'() {

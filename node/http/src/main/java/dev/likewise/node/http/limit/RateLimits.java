@@ -12,7 +12,10 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.telemetry.HealthCheck;
 import dev.likewise.node.telemetry.Monitored;
 import dev.likewise.node.telemetry.Notice;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -63,9 +66,9 @@ public final class RateLimits implements Monitored {
     public Gate gate(Predicate<HttpHeaders> isKnownBackEnd) {
         return new Gate() {
             @Override
-            public void beforeRouting(InetAddress peer, HttpHeaders headers) {
-                if (settings.addressPerSecond() > 0 && !isKnownBackEnd.test(headers)) {
-                    countAddress(peer, headers);
+            public void beforeRouting(InetAddress peer, HttpRequest head) {
+                if (settings.addressPerSecond() > 0 && !isPreflight(head) && !isKnownBackEnd.test(head.headers())) {
+                    countAddress(peer, head.headers());
                 }
             }
 
@@ -77,6 +80,15 @@ public final class RateLimits implements Monitored {
                 }
             }
         };
+    }
+
+    /**
+     * A browser reports a rejected preflight as a network error, so the page would miss {@code Retry-After} and fail
+     * over. Responding to a preflight costs no more than rejecting it.
+     */
+    private static boolean isPreflight(HttpRequest head) {
+        return head.method().equals(HttpMethod.OPTIONS)
+                && head.headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD);
     }
 
     /** Wraps an authenticator so that it also applies the per-user limit. */

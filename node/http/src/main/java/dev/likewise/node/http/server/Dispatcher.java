@@ -10,7 +10,6 @@ import dev.likewise.node.http.server.Problems.ProtocolError;
 import dev.likewise.node.telemetry.RequestContext;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -43,7 +42,7 @@ public final class Dispatcher {
          * @param client the other end of the connection
          * @throws ServiceException to reject the request
          */
-        default void beforeRouting(InetAddress client, HttpHeaders headers) {}
+        default void beforeRouting(InetAddress client, HttpRequest head) {}
 
         /** @throws ServiceException to reject a request that has a route */
         void check(Request request);
@@ -56,9 +55,9 @@ public final class Dispatcher {
             Gate first = this;
             return new Gate() {
                 @Override
-                public void beforeRouting(InetAddress client, HttpHeaders headers) {
-                    first.beforeRouting(client, headers);
-                    other.beforeRouting(client, headers);
+                public void beforeRouting(InetAddress client, HttpRequest head) {
+                    first.beforeRouting(client, head);
+                    other.beforeRouting(client, head);
                 }
 
                 @Override
@@ -177,14 +176,14 @@ public final class Dispatcher {
 
     /** @throws ServiceException if the request has no route or is rejected */
     Request open(HttpRequest head, Connection connection, RequestContext context) {
-        gate.beforeRouting(connection.client(), head.headers());
+        gate.beforeRouting(connection.client(), head);
         Request.Target target = Request.Target.parse(head.uri());
         Mount.MountPoint mountPoint = mount.find(target.path(), connection.client());
         if (mountPoint == null) {
             return route(head, target, connection, connection.server(), context);
         }
         Dispatcher other = mountPoint.server().dispatcher();
-        other.gate.beforeRouting(connection.client(), head.headers());
+        other.gate.beforeRouting(connection.client(), head);
         return other.route(head, target.at(mountPoint.path()), connection, mountPoint.server(), context);
     }
 

@@ -84,6 +84,19 @@ public class RateLimitTest {
     }
 
     @Test
+    void preflightsAreNeitherCountedNorRejected() {
+        start(AuthSettings.NONE, 0, ONE_PER_SECOND);
+        String[] preflight = {"Access-Control-Request-Method", "GET"};
+
+        for (int expected : new int[] {200, 200, 429, 429}) {
+            assertThat(running.call("OPTIONS", running.uri(COUNT), "", preflight)
+                            .statusCode())
+                    .isEqualTo(204);
+            assertThat(running.get(COUNT, preflight).statusCode()).isEqualTo(expected);
+        }
+    }
+
+    @Test
     void limitAppliesOnlyToTheUserOfTheToken(@TempDir Path dir) throws IOException {
         Path secret = Files.writeString(dir.resolve("secret"), TestTokens.SECRET);
         JwtSettings jwt = TestSettings.jwt(Optional.of(secret), Optional.empty());

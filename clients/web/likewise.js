@@ -12,7 +12,7 @@ import { defineCommentList, defineLikeButton, defineLikerList } from './likewise
 import { LiveSocket, STABLE_MS } from './likewise/live.js';
 import { backoff, resolveOptions } from './likewise/options.js';
 import { Posts } from './likewise/post.js';
-import { BATCH_WINDOW_MS } from './likewise/protocol.js';
+import { BATCH_WINDOW_MS, NEARLY_VISIBLE } from './likewise/protocol.js';
 import { Reader } from './likewise/reads.js';
 import { Regions } from './likewise/regions.js';
 import { TapSender } from './likewise/taps.js';
@@ -93,13 +93,15 @@ export class Likewise {
     return this.#posts.get(id).state();
   }
 
-  watch(id, listener, { likers = false } = {}) {
+  watch(id, listener, { likers, lazy, initial } = {}) {
     const post = this.#posts.get(id);
+    if (initial) post.seed(initial);
     if (likers) this.#reader.addLikers(post);
     const wrapper = (state) => listener(state); // the same function may be registered twice
+    wrapper.lazy = lazy;
     wrapper(post.state());
     post.listeners.add(wrapper);
-    if (post.listeners.size === 1) this.#reader.schedule([post], BATCH_WINDOW_MS);
+    this.#reader.schedule(post.listeners.size === 1 ? [post] : [], BATCH_WINDOW_MS);
     return () => post.listeners.delete(wrapper);
   }
 
@@ -108,6 +110,7 @@ export class Likewise {
     const post = this.#posts.get(id);
     const { focus } = this.#posts;
     focus.delete(post.id);
+    post.isOffScreen = !on;
     if (on && post.isValid) focus.add(post.id);
     this.#live.update();
     this.#options.clearTimeout(this.#idleTimer);
@@ -119,14 +122,16 @@ export class Likewise {
     this.#reader.addLikersIfHidden(post);
   }
 
-  /** Keeps a post in focus while an element is visible, until the returned function is called. */
+  /** Keeps a post in focus while an element is nearly visible, until the returned function is called. */
   observe(element, id) {
-    const { visible } = this.#posts.get(id);
+    const post = this.#posts.get(id);
+    const { visible } = post;
+    post.isOffScreen = false; // until the observer reports
     const setVisible = (isVisible) => {
       visible[isVisible ? 'add' : 'delete'](observer);
       this.focus(id, visible.size > 0);
     };
-    const observer = new IntersectionObserver((entries) => setVisible(entries.at(-1).isIntersecting));
+    const observer = new IntersectionObserver((entries) => setVisible(entries.at(-1).isIntersecting), NEARLY_VISIBLE);
     observer.observe(element);
     return () => {
       observer.disconnect();
@@ -187,12 +192,12 @@ export class Likewise {
       if (this.#transport.needsToken) await this.#transport.refreshToken();
       return this.#transport.request(method, path, init);
     },
-    addExtra: (id, extra) => {
+    addExtra: (id, extra, needsRead = true) => {
       const post = this.#posts.get(id);
+      if (needsRead && !post.extras.has(extra)) this.#reader.invalidate([post]);
       post.extras.add(extra);
       this.#posts.extras.add(extra);
       this.#live.update();
-      this.#reader.invalidate([post]);
       return post;
     },
   };

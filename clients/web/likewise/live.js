@@ -4,6 +4,7 @@ import { backoff } from './options.js';
 import { sanitizeDelay, BATCH_WINDOW_MS, inBatches, isCount, isObject, MINUTE_MS } from './protocol.js';
 
 export const STABLE_MS = 30_000; // a connection is stable once it has worked for this long; `hello` is not enough
+const SYNC_GAP_MS = 500; // between changes of the subscriptions, as while scrolling
 const MESSAGE_POSTS_MAX = 100;
 const FRAME_BYTES = 80; // the size of a message without its posts
 const MESSAGE_BYTES_MIN = 1_024; // every node accepts this size; used if the node announces no limit
@@ -53,6 +54,7 @@ export class LiveSocket {
   #missed = false; // a connection was lost, so updates may have been missed
   #firstAttemptAt = null; // when the client first tried to connect
   #syncTimer = null; // sends pending subscription changes
+  #nextSyncAt = 0;
 
   constructor(options, hooks) {
     this.#options = options;
@@ -67,11 +69,13 @@ export class LiveSocket {
   /** Applies a change of the posts in focus. Changes are batched, because nodes rate-limit messages. */
   update(ms = BATCH_WINDOW_MS) {
     if (!this.#socket && this.#reconnectTimer === null && this.#hooks.posts().length > 0) this.#open();
-    if (this.#helloAt !== null) this.#syncTimer ??= this.#options.setTimeout(() => this.#syncSubscriptions(), ms);
+    const wait = Math.max(ms, this.#nextSyncAt - this.#options.now());
+    if (this.#helloAt !== null) this.#syncTimer ??= this.#options.setTimeout(() => this.#syncSubscriptions(), wait);
   }
 
   #syncSubscriptions() {
     this.#syncTimer = null;
+    this.#nextSyncAt = this.#options.now() + SYNC_GAP_MS;
     const posts = this.#hooks.posts().filter((id) => jsonBytes(id) + FRAME_BYTES <= this.#bytesMax); // the others are polled
     const wanted = new Set(posts.slice(Math.max(0, posts.length - this.#postsMax)));
     const isSame = `${this.#extras}` === `${[...this.#hooks.extras]}`;

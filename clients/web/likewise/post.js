@@ -9,6 +9,7 @@ const PERCEPTION_MS = 300; // how long a user needs to notice that a heart has c
 class Post {
   serverCount = null; // the count without the pending tap
   serverLiked = undefined; // whether the user likes the post, without the pending tap
+  initialLiked = false; // what the page's server rendered
   ownReaction;
   hidden = false; // the count is hidden from this user
   hiddenFromOthers = false;
@@ -36,6 +37,7 @@ class Post {
   invalidations = 0; // incremented whenever the user may have tapped elsewhere
 
   listeners = new Set();
+  isOffScreen = false;
   visible = new Set(); // the observers of the post's elements that are currently visible
   waiters = []; // called once no tap is pending
   emittedLiked = false; // the value of `liked` that listeners received last
@@ -53,8 +55,24 @@ class Post {
     console.warn(`likewise: invalid post id, which cannot be liked: ${reason}`, [id]);
   }
 
+  get baseLiked() {
+    return this.serverLiked ?? this.initialLiked;
+  }
+
   get liked() {
-    return this.tap ? this.tap.liked : this.serverLiked === true;
+    return this.tap?.liked ?? this.baseLiked;
+  }
+
+  get isIdle() {
+    return this.isOffScreen && [...this.listeners].every(({ lazy }) => lazy);
+  }
+
+  /** Shows what the page's server knew, until a node responds. It may be stale, so it never suppresses a tap. */
+  seed(initial) {
+    if (this.countVersion > 0 || this.tap || this.serverLiked !== undefined) return;
+    this.serverCount = initial.count ?? null;
+    this.initialLiked = this.emittedLiked = Boolean(initial.liked);
+    this.emit();
   }
 
   /** The state that the user believes the heart has. If it has only just flipped, a tap was meant for the old state. */
@@ -64,11 +82,11 @@ class Post {
   }
 
   state() {
-    const { id, liked, hidden, serverCount, serverLiked, tap, error } = this;
+    const { id, liked, hidden, serverCount, baseLiked, tap, error } = this;
     // If the user likes the post, the count is at least 1, even if a cache is stale.
     const count = serverCount === null || hidden
       ? null
-      : Math.max(Number(liked), serverCount + Number(liked) - Number(serverLiked === true));
+      : Math.max(Number(liked), serverCount + Number(liked) - Number(baseLiked));
     const display = count === null ? '' : displayForm(count);
     const likers = this.likers ?? [];
     const [pending, delayed] = [tap !== null, tap?.attempts > 0 || tap?.isHeld === true];

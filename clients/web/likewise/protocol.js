@@ -3,6 +3,7 @@
 export const MINUTE_MS = 60_000;
 export const DAY_MS = 86_400_000; // nodes reject older taps
 export const BATCH_WINDOW_MS = 20; // reads and subscriptions within this time share a request
+export const NEARLY_VISIBLE = { rootMargin: '50%' };
 
 /**
  * Sanitizes a delay that a node requested: 0 if it is not a number, and capped because timers above 2^31 ms fire

@@ -81,8 +81,8 @@ export class Reactions {
 
   /** The user's reaction according to the node, or null. */
   get #serverReaction() {
-    const { serverLiked, ownReaction } = this.#post;
-    return serverLiked ? ownReaction ?? this.#names[0] : null;
+    const { baseLiked, ownReaction } = this.#post;
+    return baseLiked ? ownReaction ?? this.#names[0] : null;
   }
 
   /** Returns a reaction's count according to the node. */

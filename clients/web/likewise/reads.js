@@ -4,6 +4,7 @@ import { backoff } from './options.js';
 import { inBatches, isCount, isObject, isUnsafeInPath, jsonBody } from './protocol.js';
 
 const POLL_GAP_MS = 250; // the minimum time between two polls, however many posts there are
+const LOOKUP_GAP_MS = 100;
 const QUERY_CHARS_MAX = 4_000; // the total length of the post ids in one request
 const BATCH_MAX = 200; // posts in one request
 const SMALL_BATCH_MAX = 50; // with comments or likers
@@ -24,7 +25,7 @@ export class Reader {
   #transport;
   #live;
   #timer = null;
-  #nextPollAt = 0; // the earliest time of the next poll
+  #nextReadAt = 0; // the earliest time of the next read
   #isPrivate = false; // the nodes have `private-reads`, so anonymous polls are useless
   #closed = false;
 
@@ -40,9 +41,9 @@ export class Reader {
   schedule(posts, ms = 0) {
     for (const post of posts) post.dueAt = this.#options.now() + ms;
     this.#options.clearTimeout(this.#timer);
-    const due = this.#readable().map(({ dueAt }) => dueAt);
+    const due = this.#readable().filter((post) => !post.isIdle).map(({ dueAt }) => dueAt);
     if (this.#closed || due.length === 0) return;
-    const at = Math.max(Math.min(...due), this.#nextPollAt);
+    const at = Math.max(Math.min(...due), this.#nextReadAt);
     this.#timer = this.#options.setTimeout(() => this.#readDue(), Math.max(0, at - this.#options.now()));
   }
 
@@ -98,21 +99,24 @@ export class Reader {
    */
   #readDue() {
     if (globalThis.document?.hidden) return; // reads resume when the page becomes visible
-    const due = this.#readable().filter(({ dueAt }) => dueAt <= this.#options.now()).sort((a, b) => a.dueAt - b.dueAt);
+    const due = this.#readable().filter(({ dueAt }) => dueAt <= this.#options.now()).sort((a, b) => a.isIdle - b.isIdle || a.dueAt - b.dueAt);
     const needsLookup = (post) => !post.isLikeKnown || post.hidden || post.hiddenFromOthers || post.isAheadOfRegion
       || post.isPartial || isUnsafeInPath(post.id) || this.#isPrivate;
     const sizeOf = ({ id }) => encodeURIComponent(id).length + 1; // including a comma
     const batchMax = this.#posts.extras.has('comments') || due.some((post) => post.likers) ? SMALL_BATCH_MAX : BATCH_MAX;
-    for (const batch of inBatches(due.filter(needsLookup), sizeOf, QUERY_CHARS_MAX, batchMax)) this.#lookUp(batch);
-    const next = due.find((post) => !needsLookup(post));
+    // Idle posts only fill up a batch, so that scrolling to them needs no further request.
+    const batches = inBatches(due.filter(needsLookup), sizeOf, QUERY_CHARS_MAX, batchMax);
+    for (const batch of batches) if (!batch[0].isIdle) this.#lookUp(batch);
+    const next = due.find((post) => !post.isIdle && !needsLookup(post));
     if (next) {
-      this.#nextPollAt = this.#options.now() + POLL_GAP_MS;
+      this.#nextReadAt = this.#options.now() + POLL_GAP_MS;
       this.#poll(next);
     }
     this.schedule([]);
   }
 
   #lookUp(batch) {
+    this.#nextReadAt = this.#options.now() + LOOKUP_GAP_MS;
     this.#awaitRead(batch, this.#requestBatch(batch), (post, { posts, retries }, before) => {
       const entry = posts[post.id];
       const lacks = (name) => Array.isArray(entry?.unavailable) && entry.unavailable.includes(name);
@@ -122,7 +126,7 @@ export class Reader {
       if (hasLiked && post.error?.status === 401) post.error = null; // the user has signed in since
       const isAfterTaps = post.tapResponses === before.tapResponses;
       if (isAfterTaps && !post.sending && !post.outcomeUnknown && !lacks('liked')) {
-        post.serverLiked = hasLiked ? entry.liked : retries > 0 && post.serverLiked === true;
+        post.serverLiked = hasLiked ? entry.liked : retries > 0 && post.baseLiked;
         post.ownReaction = entry.mine?.[0];
       }
       if (post.likers && Array.isArray(entry.sample)) post.likers = entry.sample.filter(isObject);

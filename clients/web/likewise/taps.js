@@ -118,7 +118,7 @@ export class TapSender {
   #applyResponse(post, body) {
     post.outcomeUnknown = false;
     post.tapResponses += 1;
-    const wasLiked = post.serverLiked === true;
+    const wasLiked = post.baseLiked;
     post.serverLiked = body.current ?? body.liked; // the result of this tap, or of a later one
     post.ownReaction = body.mine?.[0];
     post.isAheadOfRegion = body.superseded === true; // this region may not have the newer tap yet

@@ -5,6 +5,9 @@ import { isLike, isObject, isProblem, isTransient, isUnsafeInPath, jsonBody, san
 import { Visitor } from './visitor.js';
 
 const CLOCK_JUMP_MS = 1_000; // a larger difference means that the clock was set or that the machine slept
+// Together with taps and socket messages, this pace stays within a node's default `rate-user`.
+const REQUEST_GAP_MS = 80;
+const BURST_MS = 2_000;
 
 /** Returns the path at which a post is liked and unliked. */
 function likePath(id) {
@@ -30,6 +33,7 @@ export class Transport {
   #session = null;
   #serverClock = null; // {offset, dateOffset}: how far the nodes' clock and `date` were ahead of `now`
   #isSocketAnonymous = false; // the last socket was opened without a user
+  #pacedUntil = 0;
   #closed = false;
 
   /** `hooks` has the callbacks visitorChanged, signedIn, tokenFetched(isSocketAnonymous), regionRecovered and disabled(problem). */
@@ -221,12 +225,12 @@ export class Transport {
   }
 
   /** Sends a request. Retries once with a new token if the token is rejected, or without a damaged session. */
-  async request(method, path, { asUser = true, isTap = false, ...init } = {}) {
+  async request(method, path, { asUser = true, ...init } = {}) {
     const canRefresh = asUser && this.#hasTokenProvider;
     const visitorToken = asUser ? this.#activeVisitorToken : null;
     if (visitorToken) this.#visitor.renewIfDue();
     const response = await this.requestOnce(method, path, asUser, init);
-    if (visitorToken && this.#visitor.discardIfRejected(response, visitorToken, isTap)) {
+    if (visitorToken && this.#visitor.discardIfRejected(response, visitorToken, init.isTap)) {
       return { ...response, isVisitorDiscarded: true };
     }
     if (response.status === 401 && canRefresh && this.#token) await this.refreshToken();
@@ -235,11 +239,22 @@ export class Transport {
     return this.requestOnce(method, path, asUser, init);
   }
 
+  /** Returns how long the next request must wait to keep the pace. */
+  #pace() {
+    const now = this.#options.now();
+    this.#pacedUntil = Math.max(this.#pacedUntil, now + this.#regions.waitMs()) + REQUEST_GAP_MS;
+    return this.#pacedUntil - now - BURST_MS;
+  }
+
   /**
-   * Sends a request without retrying. `isValid` checks the body of a successful response. `hasOwnLimit` marks a route
-   * with a separate rate limit, whose 429 does not delay other requests.
+   * Sends a request once the pace and the last `Retry-After` allow it, without retrying.
+   * `isValid` checks the body of a successful response. `hasOwnLimit` marks a route with a separate rate limit, whose
+   * 429 does not delay other requests.
    */
-  async requestOnce(method, path, asUser, { isValid, hasOwnLimit, ...init }) {
+  async requestOnce(method, path, asUser, { isValid, hasOwnLimit, isTap, ...init }) {
+    for (let ms = isTap ? 0 : this.#pace(); (ms = Math.max(ms, this.#regions.waitMs())) > 0; ms = 0) {
+      await new Promise((resolve) => this.#options.setTimeout(resolve, ms + backoff(this.#options, 1)));
+    }
     const base = this.#regions.current();
     const visitorToken = asUser ? this.#activeVisitorToken : null;
     const headers = { ...init.headers, ...(asUser ? this.#identityHeaders() : {}) };

@@ -85,7 +85,7 @@ export const tests = {
       opened[0].say(hello);
       opened[0].say({ ...problemOf('comments'), type: 'error' });
       addExtra(client, 'reactions');
-      await clock.advance(100);
+      await clock.advance(500);
       equal(opened[0].sent.at(-1).with, ['reactions']);
     });
   },

@@ -130,16 +130,28 @@ export const tests = {
     const { clock, client, opened } = await greeted();
     client.focus('q');
     client.focus('p', false);
-    await clock.advance(20);
+    await clock.advance(500);
     equal(opened[0].sent.slice(1), [{ type: 'unsubscribe', posts: ['p'] }, { type: 'subscribe', posts: ['q'], on: 'count' }]);
     opened[0].say(count('p', 99));
     ok(client.state('p').count !== 99, 'late updates for it are not shown');
   },
 
+  async scrollingSendsAtMostFourMessagesPerSecond() {
+    const { clock, client, opened } = await greeted();
+    for (let i = 1; i <= 100; i += 1) {
+      client.focus(`p${i - 1}`, false);
+      client.focus(`p${i}`);
+      await clock.advance(20);
+    }
+    await clock.advance(500);
+    ok(opened[0].sent.length <= 10, `${opened[0].sent.length} messages`);
+    equal(opened[0].sent.at(-1).posts, ['p100']);
+  },
+
   async respectsSubscriptionLimit() {
     const { clock, client, opened } = await greeted();
     for (let i = 0; i < 600; i += 1) client.focus(`p${i}`);
-    await clock.advance(20);
+    await clock.advance(500);
     equal(opened[0].sent.length, 7, 'messages, which nodes count and limit in size');
     const followed = new Set();
     for (const { type, posts } of opened[0].sent) for (const post of posts) followed[type === 'subscribe' ? 'add' : 'delete'](post);
@@ -163,7 +175,7 @@ export const tests = {
       socket.say({ ...hello, message_bytes_max });
       equal(socket.sent.flatMap(({ posts }) => posts), ids, 'posts');
       for (const id of ids) client.focus(id, false);
-      await clock.advance(20);
+      await clock.advance(500);
       equal(socket.sent.flatMap(({ type, posts }) => (type === 'unsubscribe' ? posts : [])), ids, 'unsubscribed posts');
       ok(Math.max(...sizes) <= bound, `${Math.max(...sizes)} bytes where ${message_bytes_max} is the limit`);
       ok(Math.max(...sizes) > bound - 200, `${Math.max(...sizes)} bytes: messages are filled up to the limit`);
@@ -199,7 +211,7 @@ export const tests = {
     const { clock, opened, client } = await greeted();
     opened[0].say(count('p', 8));
     client.focus('q');
-    await clock.advance(20);
+    await clock.advance(500);
     opened[0].say({ type: 'error', problem: '/problems/too-many-requests', title: 'Too many requests', status: 429, retry_after: 3 });
     await clock.advance(4_999);
     equal(opened[0].sent.length, 2, 'messages before the timeout');

@@ -485,4 +485,84 @@ export const tests = {
       globalThis.reportError = report;
     }
   },
+
+  async offScreenPostsOnlyFillUpTheLookupOfAVisibleOne() {
+    const { clock, net, client } = world();
+    const ids = Array.from({ length: 500 }, (_, i) => `p${i}`);
+    for (const id of ids) {
+      client.watch(id, () => {}, { lazy: true });
+      client.focus(id, false);
+    }
+    await clock.advance(POLL * 3);
+    equal(net.requests, [], 'requests while nothing is visible');
+    client.focus('p499');
+    await clock.advance(POLL * 3);
+    equal(net.requests.filter(isRead).map(({ posts }) => posts), [['p499', ...ids.slice(0, 199)]]);
+    equal([...new Set(net.requests.filter(isPoll).map(({ path }) => path))], ['/v1/posts/p499/likes'], 'polls');
+  },
+
+  async offScreenElementDoesNotStarveAnotherListener() {
+    const { clock, net, client } = world();
+    net.counts.p = 5;
+    client.watch('p', () => {}, { lazy: true });
+    client.focus('p', false);
+    await clock.advance(POLL);
+    const states = watching(client, 'p');
+    await clock.advance(20);
+    equal(states.p.count, 5);
+  },
+
+  async postsThatAppearOneByOneShareLookups() {
+    const { clock, net, client } = world();
+    for (let i = 0; i < 100; i += 1) {
+      watching(client, `p${i}`);
+      await clock.advance(20);
+    }
+    await clock.advance(100);
+    ok(net.requests.length <= 21, `${net.requests.length} lookups in two seconds`);
+    equal(net.requests.flatMap(({ posts }) => posts).length, 100, 'posts');
+  },
+
+  async retryAfterDelaysTheReadsOfOtherPostsToo() {
+    const { clock, net, client } = world();
+    net.counts.q = 5;
+    net.once(isRead, () => problem(429, 'too-many-requests', { 'Retry-After': '7' }));
+    watching(client, 'p');
+    await clock.advance(1_000);
+    const states = watching(client, 'q');
+    await clock.advance(6_000);
+    equal(net.requests.length, 1, 'requests before the time is up');
+    await clock.advance(1_000);
+    equal([states.q.count, client.state('p').count], [5, 0]);
+  },
+
+  async staleInitialStateIsCorrectedByTheFirstRead() {
+    for (const user of ['u1', null]) {
+      const { clock, net, client } = world({ user });
+      net.counts.p = 5;
+      const seen = [];
+      const initial = { count: 3, liked: true };
+      client.watch('p', ({ liked, count }) => seen.push([liked, count]), { initial });
+      await clock.advance(100);
+      client.watch('p', () => {}, { initial });
+      equal(seen, [[true, 3], [false, 5]]);
+    }
+  },
+
+  async tapBeforeTheFirstReadDoesWhatTheUserSees() {
+    for (const [liked, isLikedAtNode] of [[true, true], [true, false], [false, true], [false, false]]) {
+      for (const taps of [1, 2]) {
+        const { clock, net, client } = world();
+        net.counts.p = 3;
+        if (isLikedAtNode) net.liked.add('p');
+        net.once(isRead, () => new Promise(() => {}));
+        client.watch('p', () => {}, { initial: { count: 3, liked } });
+        for (let i = 0; i < taps; i += 1) client.toggle('p');
+        const wanted = liked === (taps === 2);
+        equal([client.state('p').liked, client.state('p').count], [wanted, 3 + wanted - liked], 'at once');
+        await clock.advance(1_000);
+        equal([net.liked.has('p'), client.state('p').liked, client.state('p').count], [wanted, wanted, net.counts.p]);
+      }
+    }
+  },
 };

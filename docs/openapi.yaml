@@ -2578,7 +2578,7 @@ paths:
           required: true
           schema:
             type: string
-            enum: [accounts.js, comment.js, comments.js, compose.js, display.js, elements.js, likers.js, live.js, options.js, post.js, protocol.js, reactions.js, reads.js, regions.js, relations.js, shared.js, taps.js, theme.js, transport.js, visitor.js, work.js]
+            enum: [accounts.js, comment.js, comments.js, compose.js, display.js, elements.js, languages.js, likers.js, live.js, messages-en.js, options.js, post.js, protocol.js, reactions.js, reads.js, regions.js, relations.js, shared.js, taps.js, theme.js, transport.js, visitor.js, work.js]
           example: comments.js
         - name: If-None-Match
           in: header

@@ -33,10 +33,6 @@ same('web', Object.keys(web));
 same('react', Object.keys(react));
 same('client', Object.getOwnPropertyNames(web.Likewise.prototype).filter((name) => name !== 'constructor'));
 same('state', Object.keys(client.state('teapot')));
-const { WORDS } = await import('./node_modules/@likewise/web/likewise/theme.js');
-const types = /type CommentText =.*?\n}/s.exec(packed('likewise.d.ts'))[0];
-const texts = [...types.matchAll(/\| '(\w+)'|^ {2}(\w+)\(/gm)].map(([, text, method]) => text ?? method);
-assert.deepEqual(texts.sort(), Object.keys(WORDS).sort(), 'the types of the words for comments');
 assert.throws(() => new web.Likewise({ unknown: 1 }), ({ message }) => !same('options', /expected: (.*)\)/.exec(message)[1].split(', ')));
 web.defineCommentList(client);
 web.defineLikeButton(client); // `client` stays open: it must not keep this process alive

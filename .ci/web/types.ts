@@ -6,7 +6,7 @@ import * as react from '@likewise/web/react';
 export const declared = {
   web: {
     Likewise: 1, defineCommentList: 1, defineLikeButton: 1, defineLikerList: 1, displayForm: 1, isApproximate: 1,
-    showCount: 1, words: 1,
+    showCount: 1,
   } satisfies Record<keyof typeof web, 1>,
   react: { LikewiseProvider: 1, useLike: 1, useLikewise: 1, useProfile: 1 } satisfies Record<keyof typeof react, 1>,
   client: {
@@ -21,17 +21,17 @@ export const declared = {
     url: 1, user: 1, token: 1, visitors: 1, regions: 1, sockets: 1, on: 1, keepSession: 1, keepTaps: 1, debounceMs: 1,
     timeoutMs: 1, retryMinMs: 1, retryMaxMs: 1, pollMs: 1, livePollMs: 1, storage: 1, fetch: 1, WebSocket: 1,
     BroadcastChannel: 1, locks: 1, now: 1, date: 1, setTimeout: 1, clearTimeout: 1, random: 1, follows: 1,
-    profiles: 1, signIn: 1,
+    profiles: 1, signIn: 1, messages: 1,
   } satisfies Record<keyof web.Options, 1>,
 };
 
 export function neverCalled(client: web.Likewise) {
-  web.defineLikeButton(new web.Likewise({ url: ['a', 'b'], token: async () => null, fetch }), { label: ({ display }) => display });
-  web.defineCommentList(client, { words: { reply: 'Antworten', title: (_, display) => display } });
-  web.defineLikerList(new web.Likewise({ signIn: '/login', profiles: async () => ({ u1: { name: 'Ann' } }) }), { words: { all: 'Alle' } });
+  web.defineLikeButton(new web.Likewise({ url: ['a', 'b'], token: async () => null, fetch }), { name: 'my-like' });
+  web.defineCommentList(new web.Likewise({ messages: { nl: { 'comments.reply': 'Reageer', 'comments.count': { other: '{count}' } } } }));
+  web.defineLikerList(new web.Likewise({ signIn: '/login', profiles: async () => ({ u1: { name: 'Ann' } }) }));
   client.like(7, '❤️');
   // @ts-expect-error: no such text
-  web.defineCommentList(client, { words: { answer: 'Antworten' } });
+  new web.Likewise({ messages: { de: { answer: 'Antworten' } } });
   document.addEventListener('likewise-rejected', ({ detail }) => detail.status);
   // @ts-expect-error: no such option
   new web.Likewise({ debounce: 3 });

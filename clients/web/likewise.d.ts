@@ -64,6 +64,12 @@ export interface LikeState {
   disabled: readonly Feature[];
 }
 
+/** Plain text with placeholders such as `{count}`, or one such text for each plural category of the language. */
+export type Message = string | (Partial<Record<Intl.LDMLPluralRule, string>> & { other: string });
+
+/** Messages by key. likewise/messages-en.js has all keys. */
+export type Catalog = Record<`${'button' | 'reactions' | 'list' | 'likers' | 'comments' | 'problem' | 'moderation'}.${string}`, Message>;
+
 export interface Options {
   /** One node, or several in the order in which they are tried. Required in bundled code. */
   url?: string | readonly string[] | undefined;
@@ -80,6 +86,8 @@ export interface Options {
    * The client calls `token` again when the function's promise resolves.
    */
   signIn?: string | URL | (() => unknown) | null | undefined;
+  /** Replaces messages, or adds languages, by language tag: `{ en: { 'comments.send': 'Post' } }`. */
+  messages?: Record<string, Catalog> | null | undefined;
   /** Whether a person without an account gets an identity from the node on the first tap. Default: true. */
   visitors?: boolean;
   /** Whether the client discovers the nearest region. Default: true. */
@@ -191,101 +199,31 @@ export interface Relation {
   removeFollower(user: string): Promise<void>;
 }
 
-/** Returns the display name for a user id, if there is one. */
-export type NameOf = (user: string) => string | null | undefined;
-
-/** The strings of a button. An empty string displays nothing. */
-export interface Words {
-  /** The accessible name: "Like, 12 likes". */
-  label(state: LikeState): string;
-  /** "Liked by Ann and 4,201 others", or "Liked by Ann and others" if the count is hidden. */
-  likedBy(state: LikeState, nameOf?: NameOf): string;
-  /** Replaces `likedBy` in a button with the attribute `likers` if the nodes have disabled the feature `sample`. */
-  likersDisabled(state: LikeState): string;
-  /** Reports that a tap was rolled back or has not been delivered yet. */
-  note(state: LikeState): string;
-}
-
-/** The English strings. */
-export const words: Words;
-
-export interface ButtonOptions extends Partial<Words> {
-  /** The name of the element. Default: `like-button`. */
+export interface ElementOptions {
+  /** The name of the element, if not the usual one. */
   name?: string;
-  /** The text of the link that follows a tap for which the user must sign in. Default: "Sign in". */
-  signInLabel?: string;
-  reactionWords?: Partial<ReactionWords>;
-}
-
-/** The accessible names of `<like-button reactions>`. */
-export interface ReactionWords {
-  /** The name of the group of reactions, if the element has no `label`. */
-  group(): string;
-  /** The name of the menu, and of its button. */
-  choose(): string;
-  /** "👍, 12 people". `count` is null if it is hidden. */
-  reaction(name: string, count: number | null, display: string): string;
-}
-
-/** The constant strings of `<comment-list>`. The English ones are in likewise/theme.js. */
-export type CommentText =
-  | 'sort' | 'top' | 'new' | 'old' | 'loading' | 'empty' | 'unread' | 'again' | 'more' | 'fresh' | 'moreReplies'
-  | 'signIn' | 'closed' | 'write' | 'send' | 'cancel' | 'save' | 'reply' | 'edit' | 'editing' | 'delete' | 'deleting'
-  | 'report' | 'reporting' | 'pin' | 'unpin' | 'approve' | 'author' | 'pinned' | 'edited' | 'gone' | 'onlyYou'
-  | 'toApprove' | 'locked' | 'delayed' | 'sent' | 'saved' | 'deleted' | 'reported' | 'approved' | 'needsAccount'
-  | 'appeal' | 'appealing' | 'appealAvailable' | 'appealPending' | 'appealRejected' | 'disabled';
-
-/** All strings of `<comment-list>`. `display` is the formatted count. */
-export interface CommentWords extends Record<CommentText, string> {
-  /** "12 comments". `count` is null until it is known. */
-  title(count: number | null, display: string): string;
-  /** "Show 5 replies". */
-  replies(count: number, display: string): string;
-  /** The accessible name of a comment's like button. `count` is null if it is hidden. */
-  like(count: number | null, display: string): string;
-  replyTo(name: string): string;
-  /** Asks the user to remove approximately this many characters. */
-  tooLong(characters: number): string;
-  /** "5 minutes ago". Both times are milliseconds since 1970. */
-  time(at: number, now: number): string;
-  /** Explains why a request failed. The problem is empty if no node responded. */
-  rejection(problem: Problem): string;
-}
-
-export interface CommentListOptions {
-  /** The name of the element. Default: `comment-list`. */
-  name?: string;
-  words?: Partial<CommentWords>;
 }
 
 /**
  * Defines `<comment-list post="…">`. Calling it again rebinds the lists to the new client. Does nothing on a server.
  */
-export function defineCommentList(client: Likewise, options?: CommentListOptions): void;
-
-/** The strings of `<liker-list>`. The English ones are in likewise/likers.js. */
-export interface LikerWords extends Record<
-  'title' | 'filter' | 'all' | 'loading' | 'empty' | 'searching' | 'incomplete' | 'more' | 'unread' | 'again' | 'signIn'
-  | 'needsAccount' | 'forbidden' | 'disabled', string> {
-  /** The accessible name of a filter: "👍, 12 people". */
-  reaction(name: string, count: number, display: string): string;
-}
+export function defineCommentList(client: Likewise, options?: ElementOptions): void;
 
 /**
  * Defines `<liker-list post="…">`. Calling it again rebinds the lists to the new client. Does nothing on a server.
  */
-export function defineLikerList(client: Likewise, options?: { name?: string; words?: Partial<LikerWords> }): void;
+export function defineLikerList(client: Likewise, options?: ElementOptions): void;
 
 /**
  * Defines `<like-button post="…">`. Calling it again rebinds the buttons to the new client. Does nothing on a server.
  */
-export function defineLikeButton(client: Likewise, options?: ButtonOptions): void;
+export function defineLikeButton(client: Likewise, options?: ElementOptions): void;
 
 /** Writes a count into an element, and animates a jump for `durationMs` (default: 400). `onShow` gets each visible count. */
 export function showCount(
   element: Element,
   state: Pick<LikeState, 'count' | 'display'>,
-  options?: { durationMs?: number; onShow?: (shown: Pick<LikeState, 'count' | 'display'>) => void },
+  options?: { durationMs?: number; locale?: string; onShow?: (shown: Pick<LikeState, 'count' | 'display'>) => void },
 ): void;
 
 /** Formats a count, truncating rather than rounding. The default locale is the page's `lang`, or English. */

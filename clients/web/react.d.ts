@@ -21,7 +21,7 @@ export function LikewiseProvider(props: LikewiseProviderProps): ReactElement;
 export function useLikewise(): Likewise | null;
 
 export interface Like extends LikeState {
-  /** An English note that a tap was rolled back or has not been delivered yet. Otherwise empty. */
+  /** A note in the page's language that a tap was rolled back or has not been delivered yet. Otherwise empty. */
   note: string;
   /** Likes or unlikes. Never rejects: `error` reports a rollback. */
   toggle: () => Promise<LikeState>;

@@ -3,7 +3,8 @@
 // Likewise for React. Only effects use the client, so a server renders empty hearts and opens no connection.
 
 import { createContext, createElement, useCallback, useContext, useEffect, useRef, useState } from 'react';
-import { Likewise, words } from './likewise.js';
+import { displayForm, Likewise } from './likewise.js';
+import { english, isEnglish, labelOf, noteOf, translatorOf, watchLanguage } from './likewise/elements.js';
 
 const Client = createContext(undefined); // null until the provider is mounted
 
@@ -44,6 +45,28 @@ export function useLikewise() {
   return client;
 }
 
+/** The translator for an element, or for the page. It is English on a server and in the first render, which must agree. */
+function useTranslator(client, element) {
+  const [t, setTranslator] = useState(() => english);
+  useEffect(() => {
+    if (!client) return undefined;
+    const target = element ?? document.documentElement;
+    let latest;
+    const update = async () => {
+      const loading = latest = isEnglish(target, client) ? english : translatorOf(target, client).catch(() => english);
+      const loaded = await loading;
+      if (loading === latest) setTranslator(() => loaded);
+    };
+    update();
+    const stop = watchLanguage(target, update);
+    return () => {
+      latest = null;
+      stop();
+    };
+  }, [client, element]);
+  return t;
+}
+
 /** The state of a post, and the props for its button. */
 export function useLike(post, { likers = false } = {}) {
   const client = useLikewise();
@@ -54,9 +77,10 @@ export function useLike(post, { likers = false } = {}) {
   // Until the effect has run, `received` may still refer to the previous post or user.
   const isCurrent = received?.client === client && received.state.post === `${post}`;
   const state = isCurrent ? received.state : { ...UNKNOWN, post: `${post}` };
+  const t = useTranslator(client, element);
   const toggle = useCallback(async () => (client ? client.toggle(post) : { ...UNKNOWN, post: `${post}` }), [client, post]);
-  const buttonProps = { ref, type: 'button', onClick: toggle, 'aria-pressed': state.liked, 'aria-label': words.label(state) };
-  return { ...state, note: words.note(state), toggle, ref, buttonProps };
+  const buttonProps = { ref, type: 'button', onClick: toggle, 'aria-pressed': state.liked, 'aria-label': labelOf(t, state.count) };
+  return { ...state, display: state.display && displayForm(state.count, t.locale), note: noteOf(t, state), toggle, ref, buttonProps };
 }
 
 /** A user's name and avatar from the provider's `profiles`. Both are null until they arrive, or if there are none. */

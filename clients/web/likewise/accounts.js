@@ -132,7 +132,7 @@ export function attach(element, post, client, options, setNames) {
   const profiles = profilesOf(client);
   const showNames = () => setNames((user) => profiles.get(user).name);
   showNames();
-  const control = signInControl(client, options.signInLabel ?? 'Sign in');
+  const control = signInControl(client, options.t('button.signIn'));
   const offer = ({ error }) => {
     if (error?.status !== 401) control?.remove();
     else if (control && !control.parentNode) element.shadowRoot.append(control);

@@ -2,6 +2,7 @@
 
 import { showAvatar, showName } from './accounts.js';
 import { displayForm } from './display.js';
+import { labelOf } from './elements.js';
 import { arrange, h, icon, Toggle, write } from './shared.js';
 import { makeForm, RequestError } from './compose.js';
 
@@ -10,6 +11,17 @@ const REASON_BYTES = 200;
 const REPLIES_FIRST = 3;
 const REPLIES_MORE = 20;
 const HEART = 'M12 21 3.8 12.6A5.5 5.5 0 0 1 12 5.3a5.5 5.5 0 0 1 8.2 7.3Z';
+const UNITS = [['day', 86_400], ['hour', 3_600], ['minute', 60]];
+const WEEK = 604_800;
+
+/** Returns "5 minutes ago", or the date after a week. */
+function timeOf(t, at, now) {
+  const seconds = (now - at) / 1_000;
+  const [unit, size] = UNITS.find(([, least]) => seconds >= least) ?? [];
+  if (!unit) return t('comments.justNow');
+  if (seconds >= WEEK) return t.isolate(new Date(at).toLocaleDateString(t.locale, { dateStyle: 'medium' }));
+  return t.isolate(new Intl.RelativeTimeFormat(t.locale).format(-Math.floor(seconds / size), unit));
+}
 
 const bodyOf = (reason) => (reason ? { reason: reason.replace(/\s+/g, ' ') } : {});
 
@@ -42,7 +54,7 @@ export class Comment {
       pinned: part('span', 'badge'),
       time: part('time', 'time'),
       mention: part('bdi', 'mention'),
-      words: h('span'),
+      body: h('span'),
       text: part('p', 'text', { dir: 'auto', id: list.newElementId() }),
       status: part('p', 'status', { id: list.newElementId() }),
       note: part('p', 'note', { role: 'status' }),
@@ -50,7 +62,7 @@ export class Comment {
       replies: h('ol', { role: 'list' }),
       more: h('button', { type: 'button', onclick: () => this.#readReplies(true) }),
     };
-    p.text.append(p.mention, p.words);
+    p.text.append(p.mention, p.body);
     p.header = h('header', {}, p.avatar, p.name, h('span', { class: 'facts' }, p.author, p.pinned, p.time));
     p.avatar.hidden = !list.profiles.isEnabled;
     const names = { 'aria-labelledby': p.name.id, 'aria-describedby': `${p.text.id} ${p.status.id}` };
@@ -74,8 +86,8 @@ export class Comment {
       accepted: ({ current, liked, count }) => Object.assign(this.data, { liked: current ?? liked, likes: count }),
       rejected: (problem) => list.showRejection(p.note, new RequestError(problem)),
       changed: () => {
-        if (this.#like.tap?.attempts > 0) this.#showNote(list.words.delayed);
-        else if (this.#like.tap || p.note.textContent === list.words.delayed) this.#showNote('');
+        if (this.#like.tap?.attempts > 0) this.#showNote(list.t('button.delayed'));
+        else if (this.#like.tap || p.note.textContent === list.t('button.delayed')) this.#showNote('');
         list.markChanged();
         this.render();
       },
@@ -113,7 +125,7 @@ export class Comment {
 
   render() {
     const { data } = this;
-    const { words, user, postAuthor, profiles } = this.#list;
+    const { t, user, postAuthor, profiles } = this.#list;
     const p = this.#parts;
     const isDeleted = data.status === 'deleted';
     const [isVisible, isOwn, isPostAuthor] = [data.status === 'visible', user !== null && data.author === user, user !== null && postAuthor === user];
@@ -125,26 +137,26 @@ export class Comment {
     if (isDeleted) p.name.replaceChildren();
     else showName(p.name, data.author, profiles.get(data.author));
     if (!isDeleted) showAvatar(p.avatar, data.author, profiles.get(data.author));
-    show(p.author, data.author === postAuthor && words.author);
-    show(p.pinned, data.pinned && words.pinned);
-    write(p.time, words.time(Date.parse(data.at), this.#list.requests.now()) + (data.edited_at ? ` · ${words.edited}` : ''));
+    show(p.author, data.author === postAuthor && t('comments.author'));
+    show(p.pinned, data.pinned && t('comments.pinned'));
+    write(p.time, timeOf(t, Date.parse(data.at), this.#list.requests.now()) + (data.edited_at ? ` · ${t('comments.edited')}` : ''));
     p.time.dateTime = data.at;
     p.mention.hidden = !data.mention;
     if (data.mention) showName(p.mention, data.mention, profiles.get(data.mention), '@');
     else p.mention.replaceChildren();
-    write(p.words, (data.mention && !profiles.isEnabled ? ' ' : '') + (data.text ?? ''));
+    write(p.body, (data.mention && !profiles.isEnabled ? ' ' : '') + (data.text ?? ''));
     p.text.hidden = isDeleted || this.#form?.opener === this.#buttons.edit;
-    const appeal = { available: words.appealAvailable, pending: words.appealPending, rejected: words.appealRejected }[data.appeal];
-    show(p.status, isDeleted ? words.gone : !isVisible && (isOwn ? appeal ?? words.onlyYou : data.locked ? words.locked : words.toApprove));
+    const appeal = { available: t('comments.appealAvailable'), pending: t('comments.appealPending'), rejected: t('comments.appealRejected') }[data.appeal];
+    show(p.status, isDeleted ? t('comments.gone') : !isVisible && (isOwn ? appeal ?? t('comments.onlyYou') : data.locked ? t('comments.locked') : t('comments.toApprove')));
 
     const isLiked = this.#isLiked();
     const likes = data.likes === undefined ? null : Math.max(0, data.likes + Number(isLiked) - Number(data.liked === true));
-    const display = likes === null ? '' : displayForm(likes);
+    const display = likes === null ? '' : displayForm(likes, t.locale);
     const { like, ...others } = this.#buttons;
     like.setAttribute('aria-pressed', isLiked);
-    like.setAttribute('aria-label', words.like(likes, display));
+    like.setAttribute('aria-label', labelOf(t, likes));
     show(like.lastChild, likes > 0 && display);
-    for (const [name, button] of Object.entries(others)) write(button, words[name === 'pin' && data.pinned ? 'unpin' : name]);
+    for (const [name, button] of Object.entries(others)) write(button, t(`comments.${name === 'pin' && data.pinned ? 'unpin' : name}`));
     const offered = {
       like: isVisible,
       reply: isVisible && this.#list.mayWrite,
@@ -162,7 +174,7 @@ export class Comment {
     for (const reply of replies) reply.render();
     const unread = (data.replies ?? 0) - replies.filter((reply) => reply.data.status === 'visible').length;
     const hasMore = this.#cursor === undefined ? unread > 0 : this.#cursor !== null;
-    show(p.more, hasMore && (replies.length > 0 ? words.moreReplies : words.replies(unread, displayForm(unread))));
+    show(p.more, hasMore && (replies.length > 0 ? t('comments.moreReplies') : t('comments.replies', { count: unread })));
     p.thread.hidden = !hasMore && replies.length === 0;
   }
 
@@ -210,7 +222,7 @@ export class Comment {
   }
 
   #reply() {
-    const { words, requests } = this.#list;
+    const { t, requests } = this.#list;
     const top = this.#top ?? this;
     if (top.#cursor === undefined && top.#replies.size === 0) top.#readReplies(false);
     const submit = async (text, delayed, draft) => {
@@ -218,7 +230,7 @@ export class Comment {
       if (reply.status === 'visible' && !top.#replies.has(reply.id)) top.data.replies += 1;
       this.#list.show(top.#addReply(reply), () => top.render(), this.#form?.element);
     };
-    this.#open('reply', { label: words.replyTo(this.#list.nameOf(this.data.author)), action: words.reply, submit });
+    this.#open('reply', { label: t('comments.replyTo', { name: this.#list.nameOf(this.data.author) }), action: t('comments.reply'), submit });
   }
 
   #addReply(data) {
@@ -262,42 +274,42 @@ export class Comment {
   }
 
   #edit() {
-    const { words } = this.#list;
+    const { t } = this.#list;
     const submit = async (text, delayed) => {
       if (text !== this.data.text) this.#changed(await this.#call('PATCH', '', { body: { text }, expects: 'id', delayed }));
-      this.#list.announce(this.data.status === 'visible' ? words.saved : words.onlyYou);
+      this.#list.announce(this.data.status === 'visible' ? t('comments.saved') : t('comments.onlyYou'));
     };
-    this.#open('edit', { label: words.editing, action: words.save, text: this.data.text, submit });
+    this.#open('edit', { label: t('comments.editing'), action: t('comments.save'), text: this.data.text, isEdit: true, submit });
   }
 
   #delete() {
-    const { words } = this.#list;
+    const { t } = this.#list;
     const submit = async (_, delayed) => {
       await this.#call('DELETE', '', { delayed });
       const { id, at, replies } = this.data;
       this.#changed({ id, at, replies, status: 'deleted' });
-      this.#list.announce(words.deleted);
+      this.#list.announce(t('comments.deleted'));
       if (replies > 0 && this.#list.keepsMarkers) return;
       if (!this.#top) return this.#list.remove(this);
       if (this.element.matches(':focus-within')) this.#top.focus();
       this.#top.#replies.delete(id);
       this.#top.render();
     };
-    this.#open('delete', { question: words.deleting, action: words.delete, submit });
+    this.#open('delete', { question: t('comments.deleting'), action: t('comments.delete'), submit });
   }
 
   #report() {
-    const { words } = this.#list;
+    const { t } = this.#list;
     const submit = async (reason, delayed) => {
       await this.#call('POST', '/reports', { body: bodyOf(reason), delayed });
       this.#isReported = true;
-      this.#showNote(words.reported);
+      this.#showNote(t('comments.reported'));
     };
-    this.#open('report', { label: words.reporting, action: words.report, bytesMax: REASON_BYTES, isOptional: true, submit });
+    this.#open('report', { label: t('comments.reporting'), action: t('comments.report'), bytesMax: REASON_BYTES, isOptional: true, submit });
   }
 
   #appeal() {
-    const { words } = this.#list;
+    const { t } = this.#list;
     const submit = async (reason, delayed) => {
       this.#changed(await this.#call('POST', '/appeal', { body: bodyOf(reason), expects: 'id', delayed }).catch((rejection) => {
         // An attempt without a response, or another window, has already appealed.
@@ -306,7 +318,7 @@ export class Comment {
       }));
       this.#list.announce(this.#parts.status.textContent);
     };
-    this.#open('appeal', { label: words.appealing, action: words.appeal, bytesMax: REASON_BYTES, isOptional: true, submit });
+    this.#open('appeal', { label: t('comments.appealing'), action: t('comments.appeal'), bytesMax: REASON_BYTES, isOptional: true, submit });
   }
 
   /** The comment keeps its place until the next read, so that it does not jump away from the user. */
@@ -314,7 +326,7 @@ export class Comment {
     const pinned = !this.data.pinned;
     await this.#call(pinned ? 'PUT' : 'DELETE', '/pin');
     this.update({ ...this.data, pinned });
-    this.#list.announce(pinned ? this.#list.words.pinned : this.#list.words.saved);
+    this.#list.announce(pinned ? this.#list.t('comments.pinned') : this.#list.t('comments.saved'));
   }
 
   async #approve() {
@@ -326,6 +338,6 @@ export class Comment {
     });
     if (this.#buttons.approve.matches(':focus')) this.focus();
     this.#changed(data);
-    this.#list.announce(this.#list.words.approved);
+    this.#list.announce(this.#list.t('comments.approved'));
   }
 }

@@ -3,10 +3,9 @@
 
 import { profilesOf, signInControl } from './accounts.js';
 import { Comment, TEXT_BYTES } from './comment.js';
-import { displayForm } from './display.js';
-import { STYLE, WORDS } from './theme.js';
+import { STYLE } from './theme.js';
 import { arrange, fire, h, internalsOf, sheetOf, write } from './shared.js';
-import { makeForm, RequestError, Requests } from './compose.js';
+import { explain, makeForm, RequestError, Requests } from './compose.js';
 
 const SORTS = ['top', 'new', 'old'];
 const REFRESH_MS = 1_000; // a short list is reloaded one to two times this long after its count has changed
@@ -51,7 +50,7 @@ class CommentList {
   #parts;
 
   constructor(element, post, client, options) {
-    Object.assign(this, { post, internals: internalsOf(client), requests: new Requests(client, post), words: { ...WORDS, ...options.words } });
+    Object.assign(this, { post, internals: internalsOf(client), requests: new Requests(client, post), t: options.t });
     this.#element = element;
     this.#client = client;
     this.profiles = profilesOf(client);
@@ -65,7 +64,7 @@ class CommentList {
   }
 
   #build() {
-    const { words } = this;
+    const { t } = this;
     const submit = async (text, delayed) => {
       const data = await this.trackChange(() => this.requests.add(this.draft('new'), text, undefined, delayed));
       if (data.status === 'visible' && !this.#comments.has(data.id)) this.adjustCount(1);
@@ -74,7 +73,7 @@ class CommentList {
       this.#comments = new Map([[data.id, comment], ...this.#comments]);
       this.show(comment, () => this.#render());
     };
-    const sort = h('select', { part: 'sort', 'aria-label': words.sort }, ...SORTS.map((value) => h('option', { value }, words[value])));
+    const sort = h('select', { part: 'sort', 'aria-label': t('comments.sort') }, ...SORTS.map((value) => h('option', { value }, t(`comments.${value}`))));
     sort.value = this.#sort;
     sort.addEventListener('change', () => {
       this.#sort = sort.value;
@@ -84,10 +83,10 @@ class CommentList {
     const p = this.#parts = {
       title: h('span', { part: 'title', role: 'heading', 'aria-level': 2, tabindex: -1, id: this.newElementId() }),
       sort,
-      form: makeForm(this, { label: words.write, action: words.send, draft: this.draft('new'), bytesMax: TEXT_BYTES, submit }).element,
-      signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, signInControl(this.#client, words.signIn) ?? words.needsAccount)),
-      closed: h('p', { part: 'hint' }, words.closed),
-      fresh: button(() => this.#read({ from: p.fresh }), words.fresh),
+      form: makeForm(this, { label: t('comments.write'), action: t('comments.send'), draft: this.draft('new'), bytesMax: TEXT_BYTES, submit }).element,
+      signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, signInControl(this.#client, t('comments.signIn')) ?? t('comments.needsAccount'))),
+      closed: h('p', { part: 'hint' }, t('comments.closed')),
+      fresh: button(() => this.#read({ from: p.fresh }), t('comments.fresh')),
       list: h('ol', { part: 'list', role: 'list' }),
       state: h('p', { part: 'hint', role: 'status' }),
       more: button(() => {
@@ -143,11 +142,11 @@ class CommentList {
   }
 
   /** Reports a failed request to the page, and to the user in the element `note`. */
-  showRejection(note, rejection) {
+  showRejection(note, rejection, context) {
     if (!(rejection instanceof RequestError)) globalThis.reportError(rejection);
     const { problem = {} } = rejection;
     fire(this.#element, 'likewise-rejected', problem);
-    const message = this.words.rejection(problem);
+    const message = explain(this.t, problem, context);
     note.replaceChildren((problem.status === 401 && signInControl(this.#client, message, { keepsPage: true })) || message);
     note.toggleAttribute('data-bad', true);
   }
@@ -181,7 +180,7 @@ class CommentList {
   show(comment, render, form) {
     render();
     if (form?.matches(':focus-within')) comment.focus();
-    this.announce(comment.data.status === 'visible' ? this.words.sent : `${this.words.sent} ${this.words.onlyYou}`);
+    this.announce(comment.data.status === 'visible' ? this.t('comments.sent') : `${this.t('comments.sent')} ${this.t('comments.onlyYou')}`);
   }
 
   remove(comment) {
@@ -308,18 +307,18 @@ class CommentList {
   }
 
   #render() {
-    const { words } = this;
+    const { t } = this;
     const p = this.#parts;
     const isLoaded = this.#cursor !== undefined;
-    write(p.title, words.title(this.#count, this.#count === null ? '' : displayForm(this.#count)));
+    write(p.title, t(this.#count === null ? 'comments.title' : 'comments.count', { count: this.#count }));
     p.sort.hidden = this.#comments.size < 2 && !p.sort.matches(':focus');
     p.closed.hidden = this.#settings.comments !== 'off';
     p.form.hidden = !this.mayWrite;
     p.signIn.hidden = this.user !== null || this.#hasAccount === null || !p.closed.hidden || this.#retry !== null;
     arrange(p.list, [...this.#comments.values()].map(({ element }) => element));
     const isEmpty = this.#comments.size === 0 && this.#cursor === null;
-    write(p.state, this.#retry ? words.unread : (isLoaded ? isEmpty && words.empty : words.loading) || '');
-    write(p.more, this.#retry ? words.again : words.more);
+    write(p.state, this.#retry ? t('comments.unread') : (isLoaded ? isEmpty && t('comments.empty') : t('list.loading')) || '');
+    write(p.more, this.#retry ? t('list.again') : t('comments.more'));
     p.more.hidden = !this.#retry && !this.#cursor;
 
     // Others have added or deleted comments. A list that is long or in use only offers a button to reload it.
@@ -334,8 +333,8 @@ class CommentList {
 }
 
 /** Says that the nodes have disabled comments, until the returned function is called. */
-function showDisabled(element, { words }) {
-  rootOf(element).replaceChildren(h('p', { part: 'hint', role: 'status' }, words?.disabled ?? WORDS.disabled));
+function showDisabled(element, { t }) {
+  rootOf(element).replaceChildren(h('p', { part: 'hint', role: 'status' }, t('comments.disabled')));
   return () => element.shadowRoot.replaceChildren();
 }
 

@@ -1,5 +1,6 @@
 // Composing comments in `<comment-list>`: requests with retries, comment ids, and the form for a draft.
 
+import { after } from './elements.js';
 import { hex, isTransient, jsonBody } from './protocol.js';
 import { h, internalsOf, pause, write } from './shared.js';
 
@@ -12,6 +13,17 @@ export class RequestError extends Error {
     super(problem.detail ?? 'no response');
     this.problem = problem;
   }
+}
+
+const PROBLEM_TYPES = { banned: 'banned', 'comments-closed': 'closed', 'rejected-by-filter': 'filtered' };
+const PROBLEM_STATUSES = { 401: 'signedOut', 403: 'forbidden', 404: 'gone', 413: 'tooLong', 429: 'limited' };
+
+/** Explains why a request failed. A problem's `detail` is for developers, and always in English. */
+export function explain(t, { status, type = '', field, retry_after: seconds }, { isEdit } = {}) {
+  const slug = type.split('/').at(-1);
+  const reason = PROBLEM_TYPES[slug] ?? (isEdit && slug === 'not-allowed' ? 'tooLate' : PROBLEM_STATUSES[status])
+    ?? (status === 409 && field === 'version' ? 'edited' : status < 500 ? 'rejected' : 'unavailable');
+  return t(`problem.${reason}`, { when: after(seconds || 1) });
 }
 
 let lastTime = 0;
@@ -98,8 +110,8 @@ const sanitize = (text) => text.replace(/[\0-\x08\x0b-\x1f\x7f-\x9f]|\p{Surrogat
  * Creates a form with one text field, or with only a question. `draft.text` mirrors the field and is cleared only on
  * success. `submit(text, delayed)` may reject with a RequestError. `cancel` is optional.
  */
-export function makeForm(list, { label, question, action, draft = {}, bytesMax, isOptional, submit, cancel }) {
-  const { words } = list;
+export function makeForm(list, { label, question, action, draft = {}, bytesMax, isOptional, isEdit, submit, cancel }) {
+  const { t } = list;
   const note = h('p', { part: 'note', role: 'status', id: list.newElementId() });
   const field = question
     ? h('p', { id: list.newElementId() }, question)
@@ -118,7 +130,7 @@ export function makeForm(list, { label, question, action, draft = {}, bytesMax, 
     send.setAttribute('aria-disabled', now);
   };
   const leave = () => isBusy || cancel?.();
-  if (cancel) send.before(h('button', { type: 'button', onclick: leave }, words.cancel));
+  if (cancel) send.before(h('button', { type: 'button', onclick: leave }, t('comments.cancel')));
   field.value = draft.text ?? '';
   field.addEventListener('input', () => { draft.text = field.value; });
   form.addEventListener('keydown', (event) => {
@@ -134,19 +146,19 @@ export function makeForm(list, { label, question, action, draft = {}, bytesMax, 
     const text = sanitize(field.value);
     const { length } = new TextEncoder().encode(text);
     if (!question && ((length === 0 && !isOptional) || length > bytesMax)) {
-      showNote(length === 0 ? '' : words.tooLong(Math.ceil(((length - bytesMax) * [...text].length) / length)), true);
+      showNote(length === 0 ? '' : t('comments.tooLong', { count: Math.ceil(((length - bytesMax) * [...text].length) / length) }), true);
       field.focus();
       return;
     }
     setBusy(true);
     showNote('');
     try {
-      await submit(text, () => showNote(words.delayed));
+      await submit(text, () => showNote(t('button.delayed')));
       Object.assign(draft, { text: undefined, id: null });
       field.value = '';
       showNote('');
     } catch (rejection) {
-      list.showRejection(note, rejection);
+      list.showRejection(note, rejection, { isEdit });
     } finally {
       setBusy(false);
     }

@@ -25,32 +25,32 @@ export function displayForm(count, locale = globalThis.document?.documentElement
   return short.format(count - (count % 10 ** (`${count}`.length - 3)));
 }
 
-const animations = new WeakMap(); // by element: {target, count, frame, onShow}
+const animations = new WeakMap(); // by element: {target, locale, count, frame, onShow}
 
 /**
  * Writes a state's count into an element. Animates a jump, unless the user prefers reduced motion. Calls `onShow` with
  * the visible count, at once and in each frame.
  */
-export function showCount(element, { count, display }, { durationMs = 400, onShow } = {}) {
+export function showCount(element, { count, display }, { durationMs = 400, locale, onShow } = {}) {
   const before = animations.get(element);
-  if (before?.target === count) {
+  if (before?.target === count && before.locale === locale) {
     before.onShow = onShow;
     onShow?.({ count: before.count, display: element.textContent });
     return;
   }
   cancelAnimationFrame(before?.frame);
   const from = before?.count ?? count;
-  const animation = { target: count, count, frame: 0, onShow };
+  const animation = { target: count, locale, count, frame: 0, onShow };
   animations.set(element, animation);
   const start = performance.now();
   const step = (time) => {
     const remaining = 1 - Math.min(1, Math.max(0, time - start) / durationMs);
     animation.count = remaining > 0 ? Math.round(count + (from - count) * remaining ** 3) : count;
-    element.textContent = remaining > 0 ? displayForm(animation.count) : display;
+    element.textContent = remaining > 0 ? displayForm(animation.count, locale) : display;
     animation.onShow?.({ count: animation.count, display: element.textContent });
     if (remaining > 0) animation.frame = requestAnimationFrame(step);
   };
-  const jumps = count !== null && Math.abs(count - from) > 1 && displayForm(from) !== display;
+  const jumps = count !== null && Math.abs(count - from) > 1 && displayForm(from, locale) !== display;
   const mayMove = durationMs > 0 && !document.hidden && !matchMedia('(prefers-reduced-motion: reduce)').matches;
   step(jumps && mayMove ? start : Infinity);
 }

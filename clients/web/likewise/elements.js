@@ -2,36 +2,84 @@
 
 import { displayForm, showCount } from './display.js';
 
-/** The strings of a button, each computed from a state. A page overrides them for other languages. */
-export const words = {
-  /** The accessible name. It does not depend on `liked`, which `aria-pressed` conveys. */
-  label: ({ count, display }) => (count === null ? 'Like' : `Like, ${display} like${count === 1 ? '' : 's'}`),
-
-  /** Names the first liker for whom `nameOf` returns a name. */
-  likedBy({ count, hidden, liked, likers }, nameOf = () => null) {
-    const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
-    if (!hidden && (!name || count === null)) return '';
-    const names = [liked && 'you', name].filter(Boolean);
-    const others = hidden ? likers.length - (name ? 1 : 0) : count - names.length;
-    if (names.length === 0) return others > 1 ? 'Liked by several people' : '';
-    if (others <= 0) return `Liked by ${names.join(' and ')}`;
-    return `Liked by ${names.join(', ')} and ${hidden ? 'others' : `${displayForm(others)} other${others === 1 ? '' : 's'}`}`;
-  },
-
-  /** Replaces `likedBy` if the nodes have disabled the feature `sample`. */
-  likersDisabled: () => '“Liked by” is turned off.',
-
-  /** Reports that a tap was rolled back or has not been delivered yet. */
-  note({ error, delayed }) {
-    if (!error) return delayed ? 'Not saved yet. Still trying…' : '';
-    if (error.field === 'post') return 'This cannot be liked: its id is not valid.';
-    if (error.status === 401) return 'Not counted: you are not signed in.';
-    if (error.status !== 429) return 'Not counted. Please try again later.';
-    const minutes = Math.ceil(error.retry_after / 60) || 1;
-    const [amount, unit] = minutes < 120 ? [minutes, 'minute'] : [Math.ceil(minutes / 60), 'hour'];
-    return `Not counted: too many new visitors. Try again ${new Intl.RelativeTimeFormat('en').format(amount, unit)}.`;
-  },
+/** languages.js loads all other messages. */
+export const BUTTON = {
+  'button.like': 'Like',
+  'button.likeCount': { one: 'Like, {count} like', other: 'Like, {count} likes' },
+  'button.likedBy': 'Liked by {names}',
+  'button.likedBySeveral': 'Liked by several people',
+  'button.you': 'you',
+  'button.others': 'others',
+  'button.othersCount': { one: '{count} other', other: '{count} others' },
+  'button.likersDisabled': '“Liked by” is turned off.',
+  'button.delayed': 'Not saved yet. Still trying…',
+  'button.invalid': 'This cannot be liked: its id is not valid.',
+  'button.signedOut': 'Not counted: you are not signed in.',
+  'button.banned': 'Not counted: you are banned.',
+  'button.limited': 'Not counted: too many new visitors. Try again {when}.',
+  'button.failed': 'Not counted. Please try again later.',
 };
+
+/** Fills in a message in `language`. `count` selects the plural form, and a function receives the language. */
+export function fill(message, values = {}, language, locale, isolate = String) {
+  const { count } = values;
+  // "12.3K" takes the form of a round number.
+  const text = message[new Intl.PluralRules(language).select(count < 1e4 ? count : count < 1e6 ? 1e4 : 1e6)] ?? message.other ?? message;
+  const format = (value) => {
+    if (Array.isArray(value)) return new Intl.ListFormat(language).format(value.map(format));
+    return typeof value === 'number' ? displayForm(value, locale) : isolate(value.call ? value(language) : value);
+  };
+  return text.replace(/{(\w+)}/g, (all, name) => format(values[name] ?? all));
+}
+
+export const inherited = (element, name) => (element?.closest
+  ? element.closest(`[${name}]`)?.getAttribute(name) ?? inherited(element.getRootNode().host, name)
+  : '');
+
+const languageOf = (element) => `${inherited(element, 'lang')} ${inherited(element, 'dir')}`;
+
+/** Calls the listener when the language changes, until the returned function is called. */
+export function watchLanguage(element, listener) {
+  let before = languageOf(element);
+  const observer = new MutationObserver(() => before === (before = languageOf(element)) || listener());
+  observer.observe(document, { subtree: true, attributeFilter: ['lang', 'dir'] });
+  return () => observer.disconnect();
+}
+
+export const english = (key, values) => fill(BUTTON[key], values, 'en');
+
+const overridesOf = (client) => client[Symbol.for('likewise.internals')].options().messages;
+
+export const isEnglish = (element, client) => !overridesOf(client) && /^(en(-\S*)?)? (ltr)?$/i.test(languageOf(element));
+
+export const translatorOf = (element, client) => import('./languages.js').then((module) => module.translator(element, overridesOf(client)));
+
+/** The accessible name of a like button. It does not depend on `liked`, which `aria-pressed` conveys. */
+export const labelOf = (t, count) => t(count === null ? 'button.like' : 'button.likeCount', { count });
+
+/** "in 5 minutes" */
+export function after(seconds) {
+  const [size, unit] = seconds < 60 ? [1, 'second'] : seconds < 7_200 ? [60, 'minute'] : [3_600, 'hour'];
+  return (locale) => new Intl.RelativeTimeFormat(locale).format(Math.ceil(seconds / size) || 1, unit);
+}
+
+/** Reports that a tap was rolled back or has not been delivered yet. */
+export function noteOf(t, { error, delayed }) {
+  if (!error) return delayed ? t('button.delayed') : '';
+  const reason = error.field === 'post' ? 'invalid' : /\/banned$/.test(error.type) ? 'banned' : { 401: 'signedOut', 429: 'limited' }[error.status];
+  return t(`button.${reason ?? 'failed'}`, { when: after(error.retry_after) });
+}
+
+/** Names the first liker for whom `nameOf` returns a name. */
+export function likedByOf(t, { count, hidden, liked, likers }, nameOf) {
+  const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
+  if (!hidden && (!name || count === null)) return '';
+  const names = [liked && t('button.you'), name].filter(Boolean);
+  const others = hidden ? likers.length - (name ? 1 : 0) : count - names.length;
+  if (names.length === 0) return others > 1 ? t('button.likedBySeveral') : '';
+  if (others > 0) names.push(t(hidden ? 'button.others' : 'button.othersCount', { count: others }));
+  return t('button.likedBy', { names });
+}
 
 const STYLE = `
 :host { display: inline-flex; flex-wrap: wrap; align-items: baseline; gap: 0 .4em; max-width: 100% }
@@ -90,7 +138,7 @@ function define(name, binding, build) {
       this.disconnectedCallback(); // attributeChangedCallback runs first when an existing element is upgraded
       connected.add(this);
       const post = this.getAttribute('post');
-      if (post) this.#cleanups = this.#start(post, ...binding);
+      if (post) this.#cleanups = [...this.#start(post, ...binding), watchLanguage(this, () => this.connectedCallback())];
     }
 
     disconnectedCallback() {
@@ -105,9 +153,11 @@ function define(name, binding, build) {
 }
 
 /** Attaches a lazily loaded module to an element once it has loaded. Returns the function that detaches it. */
-function attach(loading, ...given) {
+function attach(loading, element, post, client, options, ...more) {
   let stop = () => { loading = null; };
-  loading.then((module) => { if (loading) stop = module.attach(...given); });
+  Promise.all([loading, translatorOf(element, client)]).then(([module, t]) => {
+    if (loading) stop = module.attach(element, post, client, { ...options, t }, ...more);
+  });
   return () => stop();
 }
 
@@ -131,31 +181,39 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       if (detail) element.dispatchEvent(new CustomEvent('likewise-rejected', { bubbles: true, composed: true, detail }));
     });
     return (post, client, options) => {
+      const locale = inherited(element, 'lang') || 'en';
+      let t = english;
+      let isLoading = !isEnglish(element, client);
       let current = null;
       let knownName = () => null;
       const likers = element.hasAttribute('likers');
       // A hidden count shows likers without the attribute, on pages that do not expect to see ids.
       const nameOf = (user) => knownName(user) ?? (likers && !current.likers.some((other) => knownName(other.user)) ? user : null);
       const shortNameOf = (user) => nameOf(user)?.replace(/^(.{29}).{2,}/u, '$1…');
-      const textOf = (what, state) => (options[what] ?? words[what])(state, shortNameOf);
       const show = (state) => {
         current = state;
         const ownLabel = element.getAttribute('label');
         button.setAttribute('aria-pressed', state.liked);
         // The name must contain the visible text (WCAG 2.5.3), but a screen reader announces each change while focused.
-        const nameFor = (shown) => (ownLabel ? [ownLabel, shown.display].filter(Boolean).join(', ') : textOf('label', { ...state, ...shown }));
-        showCount(count, state, {
+        const nameFor = (shown) => (ownLabel ? [ownLabel, shown.display].filter(Boolean).join(', ') : labelOf(t, shown.count));
+        showCount(count, { ...state, display: state.display && displayForm(state.count, locale) }, {
+          locale,
           durationMs: root.activeElement === button ? 0 : undefined,
           onShow: (shown) => button.setAttribute('aria-label', nameFor(shown)),
         });
-        const names = likers && state.disabled.includes('sample') ? 'likersDisabled' : 'likedBy';
-        for (const [what, part] of Object.entries({ [names]: likedBy, note })) {
-          const text = textOf(what, state);
+        const names = likers && state.disabled.includes('sample') ? t('button.likersDisabled') : likedByOf(t, state, shortNameOf);
+        for (const [part, text] of [[likedBy, isLoading ? '' : names], [note, noteOf(t, state)]]) {
           // A screen reader would announce the note again on every write.
           if (part.textContent !== text) part.textContent = text;
         }
       };
-      const stops = [client.watch(post, show, { likers }), client.observe(element, post)];
+      const stops = [client.watch(post, show, { likers }), client.observe(element, post), () => { current = null; }];
+      if (isLoading) {
+        translatorOf(element, client).catch(() => english).then((loaded) => {
+          [t, isLoading] = [loaded, false];
+          if (current) show(current);
+        });
+      }
       const { profiles, signIn } = client[Symbol.for('likewise.internals')].options();
       if (profiles || signIn) {
         stops.push(attach(import('./accounts.js'), element, post, client, options, (names) => {

@@ -12,24 +12,6 @@ const PAGE_SIZE = 20;
 const REQUESTS_MAX = 10; // for one click, because the pages of a rare reaction are mostly empty
 const REFRESH_MS = 1_000; // a short list is reloaded one to two times this long after its counts have changed
 
-const WORDS = {
-  title: 'Likes',
-  filter: 'Filter by reaction',
-  all: 'All',
-  reaction: (name, count, display) => `${name}, ${display} ${count === 1 ? 'person' : 'people'}`,
-  loading: 'Loading…',
-  empty: 'No likes yet.',
-  searching: 'Nobody found so far.',
-  incomplete: 'Not everyone is listed.',
-  more: 'Show more',
-  unread: 'The list could not be loaded.',
-  again: 'Try again',
-  signIn: 'Sign in to see who likes this.',
-  needsAccount: 'Only people with an account can see who likes this.',
-  forbidden: 'This list is private.',
-  disabled: 'Names are not shown for this post.',
-};
-
 const LIST_STYLE = `
 [role=group] { display: flex; flex-wrap: wrap; gap: .35em; margin-bottom: .4em }
 [part~=filter] { display: inline-flex; align-items: center; gap: .35em; padding: 0 .8em; border: 1px solid var(--line);
@@ -47,7 +29,7 @@ class LikerList {
   #client;
   #internals;
   #post;
-  #words;
+  #t;
   #requests;
   #profiles;
   #reactions = null; // null until the names of the reactions are known
@@ -71,11 +53,11 @@ class LikerList {
     this.#post = post;
     this.#requests = new Requests(client, post);
     this.#profiles = profilesOf(client);
-    const words = this.#words = { ...WORDS, ...options.words };
-    const signIn = signInControl(client, words.signIn) ?? words.needsAccount;
+    const t = this.#t = options.t;
+    const signIn = signInControl(client, t('likers.signIn')) ?? t('likers.needsAccount');
     const p = this.#parts = {
-      filters: h('div', { role: 'group', 'aria-label': words.filter }),
-      list: h('ol', { part: 'list', role: 'list', 'aria-label': words.title }),
+      filters: h('div', { role: 'group', 'aria-label': t('likers.filter') }),
+      list: h('ol', { part: 'list', role: 'list', 'aria-label': t('likers.title') }),
       signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, signIn)),
       state: h('p', { part: 'hint', role: 'status', tabindex: -1 }),
       more: h('button', { part: 'more', type: 'button', onclick: () => this.#isReading || this.#read() }),
@@ -83,7 +65,7 @@ class LikerList {
     const root = element.shadowRoot ?? element.attachShadow({ mode: 'open' });
     root.adoptedStyleSheets = sheets ??= [STYLE, LIST_STYLE].map(sheetOf);
     root.replaceChildren(...Object.values(p));
-    this.#addFilter(null, words.all);
+    this.#addFilter(null, t('likers.all'));
 
     // A list in a closed dialog costs nothing, and is read again each time that the dialog opens.
     let wasRendered = false;
@@ -183,13 +165,13 @@ class LikerList {
   }
 
   #render() {
-    const [words, p] = [this.#words, this.#parts];
+    const [t, p] = [this.#t, this.#parts];
     const offered = [...this.#filters].filter(([name, button]) => {
       const [count, isSelected] = [this.#count(name), name === this.#selected];
-      const display = count === null ? '' : displayForm(count);
+      const display = count === null ? '' : displayForm(count, t.locale);
       button.setAttribute('part', isSelected ? 'filter selected' : 'filter');
       button.setAttribute('aria-pressed', isSelected);
-      button.ariaLabel = count === null ? null : words.reaction(name ?? words.all, count, display);
+      button.ariaLabel = count === null ? null : t('reactions.count', { reaction: name ?? t('likers.all'), count });
       write(button.lastChild, display);
       return name === null || isSelected || count > 0 || button.matches(':focus');
     });
@@ -204,22 +186,22 @@ class LikerList {
     p.filters.hidden = isDenied;
     p.signIn.hidden = !(this.#failure === 401 || (isDenied && !this.#hadAccount));
     write(p.state, p.signIn.hidden ? this.#state() : '');
-    write(p.more, this.#failure === null ? words.more : words.again);
+    write(p.more, this.#failure === null ? t('list.more') : t('list.again'));
     p.more.hidden = isDenied || !(this.#cursor || this.#failure !== null || (this.#isReading && p.more.matches(':focus')));
     this.#refreshIfStale();
   }
 
   #state() {
-    const words = this.#words;
-    if (this.#failure !== null) return this.#failure === 403 ? words.forbidden : words.unread;
-    if (this.#cursor !== null) return this.#isReading ? words.loading : (this.#cursor && this.#rows.size === 0 && words.searching) || '';
+    const t = this.#t;
+    if (this.#failure !== null) return this.#failure === 403 ? t('likers.forbidden') : t('list.unread');
+    if (this.#cursor !== null) return this.#isReading ? t('list.loading') : (this.#cursor && this.#rows.size === 0 && t('likers.searching')) || '';
     const { hidden, disabled } = this.#client.state(this.#post);
     // A post with a hidden count lists only its sample.
-    if (hidden && this.#rows.size === 0 && disabled.includes('sample')) return words.disabled;
+    if (hidden && this.#rows.size === 0 && disabled.includes('sample')) return t('likers.disabled');
     // Visitors and blocked users are counted but not listed.
     const count = this.#listed?.[[...this.#filters.keys()].indexOf(this.#selected)];
-    if (hidden || this.#rows.size < count) return words.incomplete;
-    return this.#rows.size === 0 ? words.empty : '';
+    if (hidden || this.#rows.size < count) return t('likers.incomplete');
+    return this.#rows.size === 0 ? t('likers.empty') : '';
   }
 
   /** Only a short list follows the counts, so that a popular post causes no reads and moves nothing under the reader. */

@@ -10,6 +10,7 @@ const DEFAULTS = {
   follows: null,
   profiles: null,
   signIn: null,
+  messages: null,
   visitors: true,
   regions: true,
   sockets: true,

@@ -5,13 +5,6 @@ import { displayForm } from './display.js';
 import { isTransient } from './protocol.js';
 import { arrange, fire, h, icon, internalsOf, pause, sheetOf, write } from './shared.js';
 
-const WORDS = {
-  group: () => 'Reactions',
-  choose: () => 'Choose a reaction',
-  /** `count` is null if it is hidden. */
-  reaction: (name, count, display) => (count === null ? name : `${name}, ${display} ${count === 1 ? 'person' : 'people'}`),
-};
-
 const STYLE = `
 [hidden] { display: none !important }
 :host { align-items: center; row-gap: .4em }
@@ -158,16 +151,15 @@ function makeMenu(names, label, pick) {
   return { opener, menu, items };
 }
 
-function show(element, id, client, options, names) {
+function show(element, id, client, { t }, names) {
   const root = element.shadowRoot;
-  const words = { ...WORDS, ...options.reactionWords };
   const reactions = new Reactions(client, id, names);
   const heart = root.querySelector('[part=button]');
   const toggle = (name) => reactions.toggle(name, (problem) => fire(element, 'likewise-rejected', problem));
   const chips = names.map((name) => h('button', { type: 'button', onclick: () => toggle(name) }, emojiOf(name), h('span')));
-  const { opener, menu, items } = makeMenu(names, words.choose(), toggle);
+  const { opener, menu, items } = makeMenu(names, t('reactions.choose'), toggle);
   const row = h('span', { class: 'chips' });
-  const group = h('span', { part: 'reactions', role: 'group', 'aria-label': element.getAttribute('label') ?? words.group() }, row, opener, menu);
+  const group = h('span', { part: 'reactions', role: 'group', 'aria-label': element.getAttribute('label') ?? t('reactions.group') }, row, opener, menu);
   sheet ??= sheetOf(STYLE);
   if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
   heart.after(group);
@@ -176,10 +168,10 @@ function show(element, id, client, options, names) {
     const { isKnown } = reactions;
     names.forEach((name, i) => {
       const [count, isMine] = [reactions.count(name), reactions.isMine(name)];
-      const display = count === null ? '' : displayForm(count);
+      const display = count === null ? '' : displayForm(count, t.locale);
       chips[i].setAttribute('part', isMine ? 'reaction mine' : 'reaction');
       chips[i].setAttribute('aria-pressed', isMine);
-      chips[i].setAttribute('aria-label', words.reaction(name, count, display));
+      chips[i].setAttribute('aria-label', count === null ? name : t('reactions.count', { reaction: name, count }));
       write(chips[i].lastChild, count ? display : '');
       items[i].setAttribute('aria-checked', isMine);
     });

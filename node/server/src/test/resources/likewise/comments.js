@@ -145,13 +145,13 @@ export const tests = {
   async 'a banned user is told so once, and keeps the draft and the token'() {
     let fetched = 0;
     const { clock, net, node, one, send } = await listing({ token: () => `t${fetched += 1}`, comments: [commentOf('a', 'one', { author: 'u2' })] });
-    const detail = 'You are banned until 1 March 2030.';
-    node.first = ({ method, path }) => (method !== 'GET' && path.includes('/comments') ? response(403, { type: '/problems/banned', status: 403, detail }) : undefined);
+    const message = 'You are banned from taking part on this site.';
+    node.first = ({ method, path }) => (method !== 'GET' && path.includes('/comments') ? response(403, { type: '/problems/banned', status: 403, detail: 'for developers' }) : undefined);
     await send('mine');
-    equal([one('field').value, one('note').textContent, one('form').hidden], ['mine', detail, false]);
+    equal([one('field').value, one('note').textContent, one('form').hidden], ['mine', message, false]);
     one('like').click();
     await clock.advance(20_000);
-    equal([one('comment').querySelector('[part=note]').textContent, one('like').ariaPressed], [detail, 'false']);
+    equal([one('comment').querySelector('[part=note]').textContent, one('like').ariaPressed], [message, 'false']);
     equal([net.requests.filter(({ method, path }) => method !== 'GET' && path.includes('/comments')).length, fetched], [2, 1]);
   },
 

@@ -98,8 +98,8 @@ export const tests = {
 
       net.requests.length = 0;
       await clock.advance(HOUR_MS);
-      const later = placed(defineCommentList, client, { post: 'p2' }, { words: { disabled: 'Aus' } });
-      await eventually(clock, () => `${textsOf(later, '*')}` === 'Aus');
+      const later = placed(defineCommentList, client, { post: 'p2' });
+      await eventually(clock, () => `${textsOf(later, '*')}` === 'Comments are turned off on this site.');
       await clock.advance(HOUR_MS);
       equal([net.requests, warnings], [[], ['likewise: enable comments']]);
     });

@@ -1,7 +1,9 @@
 // Rendering: formatted counts and the like button.
 
-import { defineLikeButton, displayForm, isApproximate, showCount, words } from 'likewise';
+import { defineLikeButton, displayForm, isApproximate, showCount } from 'likewise';
 import { response, equal, eventually, isRead, isTap, ok, problem, world } from './fakes.js';
+
+const { english, likedByOf } = await import(new URL('likewise/elements.js', import.meta.resolve('likewise')));
 
 const frames = (n) => new Promise((resolve) => (n === 0 ? resolve() : requestAnimationFrame(() => frames(n - 1).then(resolve))));
 
@@ -23,11 +25,11 @@ const state = (count) => ({ count, display: count === null ? '' : displayForm(co
 let defined = 0;
 
 /** Creates a button under a new element name, because a name can be defined only once. */
-async function button(counts, { profiles, ...options } = {}) {
-  const all = world({ profiles });
+async function button(counts, options = {}) {
+  const all = world(options);
   Object.assign(all.net.counts, counts);
   const name = `like-button-${(defined += 1)}`;
-  defineLikeButton(all.client, { name, ...options });
+  defineLikeButton(all.client, { name });
   all.host = document.createElement(name);
   all.host.setAttribute('post', 'p');
   document.body.append(all.host);
@@ -175,7 +177,7 @@ export const tests = {
     await eventually(all.clock, () => part(all, 'liked-by') === 'Liked by Alice and 4,201 others');
     equal(all.net.requests.filter(({ search }) => search.includes('sample')).length, 1, 'polls stay cacheable');
     all.button.click();
-    equal(part(all, 'liked-by'), 'Liked by you, Alice and 4,201 others');
+    equal(part(all, 'liked-by'), 'Liked by you, Alice, and 4,201 others');
   },
 
   async asynchronousNameIsRequestedOnceAndShownWhenItArrives() {
@@ -221,17 +223,17 @@ export const tests = {
   },
 
   async likedByCountsTheOthers() {
-    const result = (count, liked) => words.likedBy({ count, liked, likers: [{ user: 'Al' }] }, String);
+    const result = (count, liked) => likedByOf(english, { count, liked, likers: [{ user: 'Al' }] }, String);
     equal([result(1, false), result(2, false), result(2, true), result(12_346, false)],
       ['Liked by Al', 'Liked by Al and 1 other', 'Liked by you and Al', 'Liked by Al and 12.3K others']);
   },
 
   async likedByOmitsIdsAndUnknownNames() {
-    const result = (liked, ...likers) => words.likedBy({ hidden: true, liked, likers: likers.map((user) => ({ user })) });
+    const result = (liked, ...likers) => likedByOf(english, { hidden: true, liked, likers: likers.map((user) => ({ user })) }, () => null);
     equal([result(false), result(true), result(false, 'u7', 'u8', 'u9'), result(true, 'u7', 'u8', 'u9')],
       ['', 'Liked by you', 'Liked by several people', 'Liked by you and others']);
-    equal(words.likedBy({ hidden: false, liked: true, likers: [] }), '', 'beside a count');
-    equal(words.likedBy({ count: null, hidden: false, liked: true, likers: [{ user: 'Al' }] }, String), '', 'without a count');
+    equal(likedByOf(english, { hidden: false, liked: true, likers: [] }, String), '', 'beside a count');
+    equal(likedByOf(english, { count: null, hidden: false, liked: true, likers: [{ user: 'Al' }] }, String), '', 'without a count');
   },
 
   async labelAttributeNamesButton() {
@@ -262,9 +264,9 @@ export const tests = {
     const all = await button({ p: 1 });
     const next = world();
     next.net.counts.p = 5;
-    defineLikeButton(next.client, { name: all.host.localName, label: ({ display }) => `J’aime (${display})` });
+    defineLikeButton(next.client, { name: all.host.localName });
     await next.clock.advance(100);
-    equal(label(all), ['J’aime (5)', 'false']);
+    equal(label(all), ['Like, 5 likes', 'false']);
     all.button.click();
     await next.clock.advance(300);
     await all.clock.advance(300);
@@ -272,7 +274,7 @@ export const tests = {
     const later = document.createElement(all.host.localName);
     later.setAttribute('post', 'p');
     document.body.append(later);
-    equal(later.shadowRoot.querySelector('button').ariaLabel, 'J’aime (6)', 'a button that comes later');
+    equal(later.shadowRoot.querySelector('button').ariaLabel, 'Like, 6 likes', 'a button that comes later');
   },
 
   /** Simulates server-side rendering with a worker, which also has no document, elements or storage. */
@@ -314,11 +316,6 @@ export const tests = {
     equal((await rejected).detail.status, 403, 'status');
     equal(part(all, 'note'), 'Not counted. Please try again later.');
     equal(label(all), ['Like, 1 like', 'false']);
-  },
-
-  async buttonUsesPageLanguage() {
-    const all = await button({ p: 12_345 }, { label: ({ liked, display }) => `${liked ? 'Gefällt mir nicht mehr' : 'Gefällt mir'} (${display})` });
-    equal(label(all)[0], 'Gefällt mir (12.3K)');
   },
 
   async visibleButtonIsInFocus() {

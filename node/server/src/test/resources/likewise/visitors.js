@@ -1,7 +1,8 @@
 // Visitors: an identity that is created on the first tap, shared by all tabs, renewed, replaced and adopted.
 
-import { words } from 'likewise';
 import { response, networkError, equal, EU, isRead, isTap, ok, problem, sockets, world } from './fakes.js';
+
+const { english, noteOf } = await import(new URL('likewise/elements.js', import.meta.resolve('likewise')));
 
 const HOUR = 3_600_000;
 const isVisit = ({ path }) => path === '/v1/visitors';
@@ -186,7 +187,7 @@ export const tests = {
     const done = all.client.like('p');
     await all.clock.advance(100);
     const state = await done;
-    equal([state.liked, state.count, words.note(state)], [false, 7, 'Not counted: too many new visitors. Try again in 5 minutes.']);
+    equal([state.liked, state.count, noteOf(english, state)], [false, 7, 'Not counted: too many new visitors. Try again in 5 minutes.']);
     all.client.like('p');
     await all.clock.advance(100);
     equal([all.net.taps.length, all.client.state('p').error], [1, null], 'the next tap');

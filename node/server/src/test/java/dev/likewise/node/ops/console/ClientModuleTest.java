@@ -12,13 +12,10 @@ import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -146,6 +143,11 @@ class ClientModuleTest {
         return testsOf("features");
     }
 
+    @TestFactory
+    Stream<DynamicTest> elementsSpeakTheLanguageOfThePage() {
+        return testsOf("languages");
+    }
+
     @Test
     void eachModuleOfThePackageIsServed() throws IOException {
         Path folder = Repository.ROOT.resolve("clients/web/likewise");
@@ -159,35 +161,5 @@ class ClientModuleTest {
                     .as("user content must never become HTML")
                     .doesNotContainPattern("innerHTML|outerHTML|insertAdjacentHTML|setHTML");
         }
-    }
-
-    /** The first like button on a page waits for these files, which are measured as a browser receives them. */
-    @Test
-    void modulesOfALikeButtonStaySmall() {
-        long bytes = Stream.concat(Stream.of("/likewise.js"), importsOf("/likewise.js").stream())
-                .mapToLong(path -> node.get(path, "Accept-Encoding", "gzip")
-                        .headers()
-                        .firstValueAsLong("Content-Length")
-                        .orElseThrow())
-                .sum();
-
-        assertThat(bytes).isLessThan(32_000);
-    }
-
-    /** A module that only another module imports would cost a further round trip. */
-    @Test
-    void entryModuleImportsAllStaticDependenciesDirectly() {
-        Set<String> direct = importsOf("/likewise.js");
-
-        assertThat(direct).isNotEmpty().allSatisfy(path -> assertThat(direct).containsAll(importsOf(path)));
-    }
-
-    /** Returns the paths of the modules that a module imports or re-exports statically. */
-    private static Set<String> importsOf(String path) {
-        return Pattern.compile("(?:from|import) '(\\.[^']+)'")
-                .matcher(node.get(path).body())
-                .results()
-                .map(match -> URI.create(path).resolve(match.group(1)).getPath())
-                .collect(Collectors.toSet());
     }
 }

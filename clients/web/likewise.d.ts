@@ -70,6 +70,21 @@ export type Message = string | (Partial<Record<Intl.LDMLPluralRule, string>> & {
 /** Messages by key. likewise/messages-en.js has all keys. */
 export type Catalog = Record<`${'button' | 'reactions' | 'list' | 'likers' | 'comments' | 'problem' | 'moderation'}.${string}`, Message>;
 
+/** What a server knew about a post when it rendered the page. An entry of `GET /v1/likes` has this shape. */
+export interface InitialState {
+  count?: number | null | undefined;
+  liked?: boolean | undefined;
+}
+
+export interface WatchOptions {
+  /** Also reads `likers`. */
+  likers?: boolean | undefined;
+  /** Shown until a node responds. */
+  initial?: InitialState | null | undefined;
+  /** The listener needs no reads while the post's observed elements are off screen. */
+  lazy?: boolean | undefined;
+}
+
 export interface Options {
   /** One node, or several in the order in which they are tried. Required in bundled code. */
   url?: string | readonly string[] | undefined;
@@ -77,7 +92,7 @@ export interface Options {
   user?: string | number | null | undefined;
   /** The account's token, or a function that fetches it. Null or empty if nobody has signed in. */
   token?: string | null | undefined | (() => string | null | undefined | Promise<string | null | undefined>);
-  /** The users who come first in `likers`, of whom 500 are used. Default: the relation `follows` of the nodes. */
+  /** The users who come first in `likers` (up to 500), and whose comments rank higher (up to 100). Default: the relation `follows` of the nodes. */
   follows?: readonly (string | number)[] | null | undefined;
   /** Supplies the profiles of up to 100 users. Each user is requested once, or again later if the function fails. */
   profiles?: ((users: string[]) => Profiles | Promise<Profiles>) | null | undefined;
@@ -137,10 +152,10 @@ export class Likewise {
   readonly session: string | null;
   state(post: PostId): LikeState;
   /** Calls the listener now and after each change, until the returned function is called. */
-  watch(post: PostId, listener: (state: LikeState) => void, options?: { likers?: boolean }): () => void;
+  watch(post: PostId, listener: (state: LikeState) => void, options?: WatchOptions): () => void;
   /** Sets whether the user is looking at the post. A post in focus is updated sooner. */
   focus(post: PostId, on?: boolean): void;
-  /** Keeps a post in focus while an element is visible, until the returned function is called. */
+  /** Keeps a post in focus while an element is nearly visible, until the returned function is called. */
   observe(element: Element, post: PostId): () => void;
   /**
    * Like `unlike` and `toggle`, resolves once no tap on the post is pending. Never rejects: `error` reports a rollback.

@@ -1,10 +1,13 @@
-// What the page knows about its accounts and the nodes do not: the options `profiles` and `signIn`.
+// What the page knows about its accounts and the nodes do not: the options `profiles`, `follows` and `signIn`.
 
-import { BATCH_WINDOW_MS } from './protocol.js';
+import { likedByOf, shorten } from './elements.js';
+import { BATCH_WINDOW_MS, inBatches } from './protocol.js';
 import { h, internalsOf, write } from './shared.js';
 
 const BATCH_MAX = 100; // users in one call of the page's function
 const RETRY_MS = 30_000; // how long after a failed call its users are not requested again
+const FOLLOWS_MAX = 100;
+const FOLLOWS_CHARS_MAX = 4_000;
 const UNKNOWN = Object.freeze({ name: null, avatar: null, url: null });
 
 /** Removes the characters that would break a line, or reverse the text after a name. */
@@ -95,6 +98,13 @@ export function profilesOf(client) {
   return profilesByClient.get(client);
 }
 
+/** Returns as many of the option `follows` as fit into a query, in which a comma separates ids. */
+export function followsParameter({ follows }) {
+  const ids = (follows ?? []).map(String).filter((id) => id !== '' && !id.includes(','));
+  const [first] = inBatches(ids, (id) => String(new URLSearchParams({ id })).length, FOLLOWS_CHARS_MAX, FOLLOWS_MAX);
+  return first && { follows: first.join(',') };
+}
+
 /** Fills an element with a user's name, or with the id if there is none. It is a link if the profile has a URL. */
 export function showName(element, user, { name, url }, prefix = '') {
   if ((element.firstElementChild?.getAttribute('href') ?? null) !== url) {
@@ -127,16 +137,32 @@ export function signInControl(client, text, { keepsPage = false } = {}) {
   return h('button', { part: 'sign-in', type: 'button', onclick }, text);
 }
 
+/** Writes "Liked by Ann and 2 others", with a link on the name. The link is kept, because it may have the focus. */
+function writeLikedBy(part, text, state, t, profiles) {
+  const { name, url } = state.likers.map(({ user }) => profiles.get(user)).find((profile) => profile.name) ?? UNKNOWN;
+  // A name can also occur in the words around it, so a marker finds its place, give or take a directional character.
+  const marker = likedByOf(t, state, () => '\0').indexOf('\0');
+  const shown = shorten(name);
+  const at = [0, 1, -1, 2, -2].map((shift) => marker + shift).find((index) => url && text.startsWith(shown, index));
+  if (at === undefined) {
+    part.firstElementChild?.remove();
+    return write(part, text);
+  }
+  if (!part.firstElementChild) part.replaceChildren('', h('a', { part: 'profile' }), '');
+  part.firstElementChild.href = url;
+  [text.slice(0, at), shown, text.slice(at + shown.length)].forEach((piece, i) => write(part.childNodes[i], piece));
+}
+
 /** Gives a like button its names and its way to the sign-in, until the returned function is called. */
 export function attach(element, post, client, options, setNames) {
   const profiles = profilesOf(client);
-  const showNames = () => setNames((user) => profiles.get(user).name);
+  const showNames = () => setNames((user) => profiles.get(user).name, (...given) => writeLikedBy(...given, options.t, profiles));
   showNames();
   const control = signInControl(client, options.t('button.signIn'));
   const offer = ({ error }) => {
     if (error?.status !== 401) control?.remove();
     else if (control && !control.parentNode) element.shadowRoot.append(control);
   };
-  const stops = [profiles.watch(showNames), client.watch(post, offer), () => control?.remove()];
+  const stops = [profiles.watch(showNames), client.watch(post, offer, { lazy: true }), () => control?.remove()];
   return () => stops.forEach((stop) => stop());
 }

@@ -3,6 +3,8 @@
 import { showAvatar, showName } from './accounts.js';
 import { displayForm } from './display.js';
 import { labelOf } from './elements.js';
+import { withLinks } from './links.js';
+import { permalinkOf } from './permalinks.js';
 import { arrange, h, icon, Toggle, write } from './shared.js';
 import { makeForm, RequestError } from './compose.js';
 
@@ -41,6 +43,7 @@ export class Comment {
   #replies = new Map(); // by id
   #cursor; // for the next page of replies; undefined before the first page, null after the last
   #isReading = false;
+  #shownText = null;
 
   constructor(list, data, top = null) {
     this.#list = list;
@@ -53,6 +56,7 @@ export class Comment {
       author: part('span', 'badge'),
       pinned: part('span', 'badge'),
       time: part('time', 'time'),
+      permalink: part('a', 'permalink'),
       mention: part('bdi', 'mention'),
       body: h('span'),
       text: part('p', 'text', { dir: 'auto', id: list.newElementId() }),
@@ -63,7 +67,8 @@ export class Comment {
       more: h('button', { type: 'button', onclick: () => this.#readReplies(true) }),
     };
     p.text.append(p.mention, p.body);
-    p.header = h('header', {}, p.avatar, p.name, h('span', { class: 'facts' }, p.author, p.pinned, p.time));
+    p.header = h('header', {}, p.avatar, p.name, h('span', { class: 'facts' }, p.author, p.pinned, p.permalink));
+    p.permalink.append(p.time);
     p.avatar.hidden = !list.profiles.isEnabled;
     const names = { 'aria-labelledby': p.name.id, 'aria-describedby': `${p.text.id} ${p.status.id}` };
     p.article = h('article', { tabindex: -1, ...names }, p.header, p.text, p.status, p.footer, p.note);
@@ -112,6 +117,25 @@ export class Comment {
     this.#parts.article.focus();
   }
 
+  /** Marks this as the comment that the page's URL names. Returns its focusable element. */
+  highlight(isOn) {
+    const { article } = this.#parts;
+    article.part.toggle('linked', isOn);
+    return article;
+  }
+
+  reply(id) {
+    return this.#replies.get(id);
+  }
+
+  /** Shows the first replies and this one, wherever it is in the thread. Resolves to it. */
+  async openAt(data) {
+    if (this.#cursor === undefined) await this.#readReplies(false);
+    const reply = this.#addReply(data);
+    this.render();
+    return reply;
+  }
+
   /** Applies newer data from a node. */
   update(data) {
     if (data.replies !== this.data.replies && this.#cursor === null) {
@@ -125,13 +149,13 @@ export class Comment {
 
   render() {
     const { data } = this;
-    const { t, user, postAuthor, profiles } = this.#list;
+    const { t, user, mayAct, postAuthor, profiles } = this.#list;
     const p = this.#parts;
     const isDeleted = data.status === 'deleted';
     const [isVisible, isOwn, isPostAuthor] = [data.status === 'visible', user !== null && data.author === user, user !== null && postAuthor === user];
-    const show = (element, text) => {
-      write(element, text || '');
-      element.hidden = !text;
+    const show = (element, content) => {
+      write(element, content || '');
+      element.hidden = !content;
     };
     p.header.hidden = isDeleted;
     if (isDeleted) p.name.replaceChildren();
@@ -141,10 +165,12 @@ export class Comment {
     show(p.pinned, data.pinned && t('comments.pinned'));
     write(p.time, timeOf(t, Date.parse(data.at), this.#list.requests.now()) + (data.edited_at ? ` · ${t('comments.edited')}` : ''));
     p.time.dateTime = data.at;
+    p.permalink.href = permalinkOf(this.#list, data.id);
     p.mention.hidden = !data.mention;
     if (data.mention) showName(p.mention, data.mention, profiles.get(data.mention), '@');
     else p.mention.replaceChildren();
-    write(p.body, (data.mention && !profiles.isEnabled ? ' ' : '') + (data.text ?? ''));
+    const text = (data.mention && !profiles.isEnabled ? ' ' : '') + (data.text ?? '');
+    if (text !== this.#shownText) p.body.replaceChildren(...withLinks(this.#shownText = text));
     p.text.hidden = isDeleted || this.#form?.opener === this.#buttons.edit;
     const appeal = { available: t('comments.appealAvailable'), pending: t('comments.appealPending'), rejected: t('comments.appealRejected') }[data.appeal];
     show(p.status, isDeleted ? t('comments.gone') : !isVisible && (isOwn ? appeal ?? t('comments.onlyYou') : data.locked ? t('comments.locked') : t('comments.toApprove')));
@@ -160,12 +186,12 @@ export class Comment {
     const offered = {
       like: isVisible,
       reply: isVisible && this.#list.mayWrite,
-      approve: isPostAuthor && data.status === 'restricted' && !data.locked,
-      pin: isPostAuthor && isVisible && !this.#top,
-      edit: isOwn && isVisible,
-      appeal: data.appeal === 'available',
+      approve: mayAct && isPostAuthor && data.status === 'restricted' && !data.locked,
+      pin: mayAct && isPostAuthor && isVisible && !this.#top,
+      edit: mayAct && isOwn && isVisible,
+      appeal: mayAct && data.appeal === 'available',
       delete: (isOwn || isPostAuthor) && !isDeleted,
-      report: user !== null && !isOwn && isVisible && !this.#isReported,
+      report: mayAct && !isOwn && isVisible && !this.#isReported,
     };
     arrange(p.footer, Object.keys(offered).filter((name) => offered[name]).map((name) => this.#buttons[name]));
 
@@ -227,7 +253,7 @@ export class Comment {
     if (top.#cursor === undefined && top.#replies.size === 0) top.#readReplies(false);
     const submit = async (text, delayed, draft) => {
       const reply = await this.#list.trackChange(() => requests.add(draft, text, this.data.id, delayed));
-      if (reply.status === 'visible' && !top.#replies.has(reply.id)) top.data.replies += 1;
+      if (reply.status === 'visible' && !top.#replies.has(reply.id)) top.#countReplies(1);
       this.#list.show(top.#addReply(reply), () => top.render(), this.#form?.element);
     };
     this.#open('reply', { label: t('comments.replyTo', { name: this.#list.nameOf(this.data.author) }), action: t('comments.reply'), submit });
@@ -264,13 +290,24 @@ export class Comment {
     this.#isReading = false;
   }
 
+  /** Whether the replies to this comment are shown, and are therefore part of the list's count. */
+  get #hasOpenThread() {
+    return this.data.status === 'visible' || (this.data.status === 'deleted' && this.#list.keepsMarkers);
+  }
+
+  #countReplies(step) {
+    this.data.replies += step;
+    if (this.#hasOpenThread) this.#list.adjustCount(step);
+    this.render();
+  }
+
   /** Applies the result of the user's own change, and adjusts the counts to the new status. */
   #changed(data) {
-    const step = Number(data.status === 'visible') - Number(this.data.status === 'visible');
+    const share = () => Number(this.data.status === 'visible') + (this.#hasOpenThread ? this.data.replies ?? 0 : 0);
+    const before = share();
     this.update({ ...data, pinned: this.data.pinned && data.status === 'visible' });
-    if (!this.#top) return this.#list.adjustCount(step);
-    this.#top.data.replies += step;
-    return this.#top.render();
+    if (this.#top) this.#top.#countReplies(share() - before);
+    else this.#list.adjustCount(share() - before);
   }
 
   #edit() {

@@ -1,15 +1,18 @@
 // `<comment-list post="…">`: the comments of a post, and a form for a new one. elements.js loads this module when such
 // an element appears. User content reaches the page only as text nodes.
 
-import { profilesOf, signInControl } from './accounts.js';
+import { followsParameter, profilesOf, signInControl } from './accounts.js';
 import { Comment, TEXT_BYTES } from './comment.js';
+import { followLinks } from './permalinks.js';
+import { isProblem, MINUTE_MS, NEARLY_VISIBLE } from './protocol.js';
 import { STYLE } from './theme.js';
 import { arrange, fire, h, internalsOf, sheetOf, write } from './shared.js';
 import { explain, makeForm, RequestError, Requests } from './compose.js';
+import { banNotice, userSettingsOf } from './user-settings.js';
 
 const SORTS = ['top', 'new', 'old'];
 const REFRESH_MS = 1_000; // a short list is reloaded one to two times this long after its count has changed
-const MINUTE_MS = 60_000;
+const DWELL_MS = 150; // a list that scrolls by faster is not loaded
 
 let sheet;
 /** By element, then by post and form. A draft survives a sign-in and a move of the element. */
@@ -25,10 +28,14 @@ class CommentList {
   /** The account's id; null for a visitor, and until a node has reported it. */
   user = null;
   postAuthor = null;
-  #element;
+  element;
   #client;
   #live; // the client's state of the post
   #settings = {};
+  #userSettings;
+  #isNear; // whether the list is nearly visible; undefined until the browser has reported it
+  #started = null; // the promise of the first load
+  #linked = null; // the comment that the page's URL names
   #hasAccount = null; // as of the last read of the user
   #sort;
   #comments = new Map(); // by id, in the order of the page
@@ -51,16 +58,24 @@ class CommentList {
 
   constructor(element, post, client, options) {
     Object.assign(this, { post, internals: internalsOf(client), requests: new Requests(client, post), t: options.t });
-    this.#element = element;
+    this.element = element;
     this.#client = client;
     this.profiles = profilesOf(client);
+    this.#userSettings = userSettingsOf(client);
     this.#sort = SORTS.includes(element.getAttribute('sort')) ? element.getAttribute('sort') : SORTS[0];
     this.#build();
-    this.#live = this.internals.addExtra(post, 'comments');
-    this.#cleanups = [client.watch(post, () => this.#onPostChanged()), client.observe(element, post), this.profiles.watch(() => this.#renderAll())];
+    this.#live = this.internals.addExtra(post, 'comments', false); // the first page has the count
+    const observer = new IntersectionObserver((entries) => this.#onScrolled(entries.at(-1).isIntersecting), NEARLY_VISIBLE);
+    observer.observe(element);
+    this.#cleanups = [
+      () => observer.disconnect(),
+      client.watch(post, () => this.#onPostChanged(), { lazy: true }),
+      client.observe(element, post),
+      followLinks(this),
+      ...[this.profiles, this.#userSettings].map((source) => source.watch(() => this.#renderAll())),
+    ];
     this.#tick();
     this.#poll();
-    this.#load();
   }
 
   #build() {
@@ -85,6 +100,8 @@ class CommentList {
       sort,
       form: makeForm(this, { label: t('comments.write'), action: t('comments.send'), draft: this.draft('new'), bytesMax: TEXT_BYTES, submit }).element,
       signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, signInControl(this.#client, t('comments.signIn')) ?? t('comments.needsAccount'))),
+      banned: h('p', { part: 'hint', role: 'status', tabindex: -1 }),
+      linkNotice: h('p', { part: 'notice', tabindex: -1, hidden: '' }),
       closed: h('p', { part: 'hint' }, t('comments.closed')),
       fresh: button(() => this.#read({ from: p.fresh }), t('comments.fresh')),
       list: h('ol', { part: 'list', role: 'list' }),
@@ -96,9 +113,9 @@ class CommentList {
       }),
       announcer: h('p', { class: 'unseen', role: 'status' }),
     };
-    const root = rootOf(this.#element);
+    const root = rootOf(this.element);
     const head = h('header', { class: 'head' }, p.title, p.sort);
-    root.replaceChildren(h('div', { role: 'group', 'aria-labelledby': p.title.id, class: this.profiles.isEnabled ? 'profiles' : '' }, head, p.form, p.signIn, p.closed, p.fresh, p.list, p.state, p.more, p.announcer));
+    root.replaceChildren(h('div', { role: 'group', 'aria-labelledby': p.title.id, class: this.profiles.isEnabled ? 'profiles' : '' }, head, p.form, p.signIn, p.banned, p.closed, p.linkNotice, p.fresh, p.list, p.state, p.more, p.announcer));
   }
 
   stop() {
@@ -106,13 +123,18 @@ class CommentList {
     for (const stop of this.#cleanups) stop();
     for (const timer of Object.values(this.#timers)) this.internals.options().clearTimeout(timer);
     this.#cleanups = null;
-    this.#element.shadowRoot.replaceChildren();
+    this.element.shadowRoot.replaceChildren();
   }
 
   // ---- For comments and forms
 
   get mayWrite() {
-    return this.user !== null && this.#settings.comments !== 'off';
+    return this.mayAct && this.#settings.comments !== 'off';
+  }
+
+  /** Whether the user has an account and is not banned. */
+  get mayAct() {
+    return this.user !== null && !this.#userSettings.ban;
   }
 
   get keepsMarkers() {
@@ -130,8 +152,8 @@ class CommentList {
   }
 
   draft(form) {
-    if (!draftsByElement.has(this.#element)) draftsByElement.set(this.#element, new Map());
-    const [drafts, key] = [draftsByElement.get(this.#element), `${form} ${this.post}`];
+    if (!draftsByElement.has(this.element)) draftsByElement.set(this.element, new Map());
+    const [drafts, key] = [draftsByElement.get(this.element), `${form} ${this.post}`];
     if (!drafts.has(key)) drafts.set(key, {});
     return Object.assign(drafts.get(key), { user: this.user });
   }
@@ -145,7 +167,8 @@ class CommentList {
   showRejection(note, rejection, context) {
     if (!(rejection instanceof RequestError)) globalThis.reportError(rejection);
     const { problem = {} } = rejection;
-    fire(this.#element, 'likewise-rejected', problem);
+    fire(this.element, 'likewise-rejected', problem);
+    if (isProblem({ body: problem }, 'banned')) this.#userSettings.reload();
     const message = explain(this.t, problem, context);
     note.replaceChildren((problem.status === 401 && signInControl(this.#client, message, { keepsPage: true })) || message);
     note.toggleAttribute('data-bad', true);
@@ -191,23 +214,54 @@ class CommentList {
     this.#render();
   }
 
+  // ---- For links to comments
+
+  /** Returns the comment or reply with this id if the list shows it. */
+  loaded(id) {
+    return this.#comments.get(id) ?? [...this.#comments.values()].map((comment) => comment.reply(id)).find(Boolean);
+  }
+
+  /** Shows a top-level comment first, unless the list already has it, and returns it. */
+  include(data) {
+    if (!this.#comments.has(data.id)) this.#comments = new Map([[data.id, this.#commentOf(data)], ...this.#comments]);
+    this.#render();
+    return this.#comments.get(data.id);
+  }
+
+  /** Highlights a comment, or shows the message with this key, or neither. Returns the element to look at. */
+  showLinked(comment, message) {
+    const { linkNotice } = this.#parts;
+    this.#linked?.highlight(false);
+    this.#linked = comment;
+    linkNotice.hidden = !message;
+    write(linkNotice, message ? this.t(message) : '');
+    return comment?.highlight(true) ?? linkNotice;
+  }
+
   // ---- Reads
 
-  /** Reads the first page, the user's identity, and the post's settings. */
+  #onScrolled(isNear) {
+    const dwellMs = this.#isNear === undefined ? 0 : DWELL_MS;
+    this.#isNear = isNear;
+    if (isNear && this.#started) this.#render();
+    else if (isNear) this.#schedule('start', dwellMs, () => this.#isNear && this.start());
+  }
+
+  /** Loads the list, once. */
+  start() {
+    return this.#started ??= this.#load();
+  }
+
+  /** Reads the first page, and the user's identity unless another list has done so. */
   async #load() {
-    const settings = (path, expects) => this.requests.call('GET', path, { expects });
-    const ofPost = Promise.all([settings('settings'), settings('comment-settings', 'comments')].map((read) => read.catch(() => ({}))));
     this.#hasAccount = null;
     await this.#read(); // by then the client has fetched a token from the page
     if (!this.#cleanups) return;
     const hasAccount = this.internals.hasAccount();
-    const me = hasAccount ? await settings('/v1/me/settings', 'user').catch((rejection) => rejection) : {};
-    const [{ author }, allowed] = await ofPost;
+    const hasFailed = await this.#userSettings.load().catch(() => true);
     if (!this.#cleanups) return;
-    if (this.#retry || (me instanceof RequestError && me.problem.status !== 401)) this.#retry = () => this.#load();
-    this.user = me.user ?? null;
-    this.postAuthor = author ?? null;
-    this.#settings = allowed;
+    if (this.#retry || hasFailed) this.#retry = () => this.#load();
+    this.user = this.#userSettings.user;
     this.#hasAccount = hasAccount;
     const wasSigningIn = this.#parts.signIn.matches(':focus-within');
     this.#tick();
@@ -220,7 +274,7 @@ class CommentList {
    */
   async #read({ isMore = false, from = null, isQuiet = false } = {}) {
     const [read, changeVersion] = [this.#reads += 1, this.#changeVersion];
-    const query = new URLSearchParams({ sort: this.#sort, ...(isMore && { cursor: this.#cursor }) });
+    const query = new URLSearchParams({ sort: this.#sort, ...(isMore ? { cursor: this.#cursor } : this.#sort === 'top' && followsParameter(this.internals.options())) });
     this.#isReading = true;
     this.#render();
     const page = await this.requests.call('GET', `comments?${query}`, { expects: 'comments' }).catch(() => null);
@@ -245,13 +299,15 @@ class CommentList {
     }
     this.#comments = new Map(isMore ? [...kept, ...fresh] : [...fresh, ...kept]);
     this.#cursor = page.next_cursor;
+    this.#settings = page.settings ?? {};
+    this.postAuthor = page.post_author ?? null;
     if (!isMore) {
       this.#isShort = page.next_cursor === null;
       // A live count that arrived during the read may be newer than the page, in which case the page is read again.
       this.#listed = page.count;
       this.#count = this.#liveCountRead === read ? this.#liveCount : page.count;
     }
-    this.#render();
+    this.#renderAll();
     if (hadFocus) (this.#comments.get(first?.id) ?? this.#parts.title).focus();
   }
 
@@ -296,12 +352,14 @@ class CommentList {
     return this.#isShort && !this.#retry && !list.matches(':hover, :focus-within') && !fresh.matches(':focus');
   }
 
-  /** Replies, edits and likes do not change the live count, so a short list is polled while it is visible. */
+  /** Edits and likes do not change the live count, so a short list is polled while it is visible. So is one that failed. */
   #poll() {
     const options = this.internals.options();
     this.#schedule('poll', options.pollMs * (0.8 + 0.4 * options.random()), () => {
-      const isSeen = this.#live.visible.size > 0 && !document.hidden;
-      if (isSeen && this.#mayReadQuietly() && !this.#isReading && this.#changesInFlight === 0) this.#read({ isQuiet: true });
+      if (this.#isNear && !document.hidden && !this.#isReading && this.#changesInFlight === 0) {
+        if (this.#retry) this.#retry();
+        else if (this.#mayReadQuietly()) this.#read({ isQuiet: true });
+      }
       this.#poll();
     });
   }
@@ -313,6 +371,10 @@ class CommentList {
     write(p.title, t(this.#count === null ? 'comments.title' : 'comments.count', { count: this.#count }));
     p.sort.hidden = this.#comments.size < 2 && !p.sort.matches(':focus');
     p.closed.hidden = this.#settings.comments !== 'off';
+    p.title.tabIndex = this.#started ? -1 : 0; // the Tab key must not skip a list that has not loaded yet
+    const ban = this.user !== null && this.#userSettings.ban;
+    write(p.banned, ban ? banNotice(t, ban) : '');
+    if (ban && p.form.matches(':focus-within')) p.banned.focus();
     p.form.hidden = !this.mayWrite;
     p.signIn.hidden = this.user !== null || this.#hasAccount === null || !p.closed.hidden || this.#retry !== null;
     arrange(p.list, [...this.#comments.values()].map(({ element }) => element));
@@ -324,7 +386,7 @@ class CommentList {
     // Others have added or deleted comments. A list that is long or in use only offers a button to reload it.
     const isStale = () => isLoaded && this.#count !== this.#listed && this.#changesInFlight === 0 && !this.#retry;
     p.fresh.hidden = !isStale() || this.#mayReadQuietly();
-    if (!isStale() || !p.fresh.hidden || this.#isReading) return;
+    if (!isStale() || !p.fresh.hidden || this.#isReading || !this.#isNear) return;
     this.#schedule('refresh', REFRESH_MS * (1 + this.internals.options().random()), () => {
       if (isStale() && this.#mayReadQuietly() && !this.#isReading) this.#read({ isQuiet: true });
       else this.#render();
@@ -347,7 +409,7 @@ export function attach(element, post, client, options) {
     if (!isDisabled(state)) return;
     stop();
     stop = showDisabled(element, options);
-  });
+  }, { lazy: true });
   let stop = () => {
     unwatch();
     list.stop();

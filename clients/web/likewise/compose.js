@@ -5,6 +5,7 @@ import { hex, isTransient, jsonBody } from './protocol.js';
 import { h, internalsOf, pause, write } from './shared.js';
 
 const ATTEMPTS = 4; // per request; after that the user decides whether to retry
+const LIMITED_READ_ATTEMPTS = 12; // a read that is rate-limited needs only patience
 const CLOCK_ERROR_MS = 2_000; // how far ahead the client's estimate of the nodes' clock may be
 
 /** A failed request. `problem` follows RFC 9457, or is empty if no node responded. */
@@ -56,19 +57,21 @@ export class Requests {
 
   /**
    * Resolves to the response body, or rejects with a RequestError. A path without a leading slash is relative to the
-   * post. `expects` names a field that a valid body must have. `delayed` is called before each retry.
+   * post. `expects` names a field that a valid body must have. `delayed` is called before each retry. A write
+   * that is rate-limited is not retried, because its limit can last for a minute, which the user should be told.
    */
-  async call(method, path, { body, expects, delayed, asUser = true } = {}) {
-    const init = { asUser, cache: 'no-cache', hasOwnLimit: true, isValid: expects && ((response) => expects in response) };
+  async call(method, path, { body, expects, delayed, asUser = true, attempts = ATTEMPTS } = {}) {
+    const isRead = method === 'GET';
+    const init = { asUser, hasOwnLimit: !isRead, isValid: expects && ((response) => expects in response) };
     if (body) Object.assign(init, jsonBody(body));
     const fullPath = path.startsWith('/') ? path : `${this.#base}/${path}`;
     for (let attempt = 1; ; attempt += 1) {
       const response = await this.#internals.request(method, fullPath, init).catch(() => null);
       if (response?.status < 300) return response.body;
       // A user whose token is rejected can still read anonymously.
-      if (response?.status === 401 && method === 'GET' && asUser) return this.call(method, path, { expects, asUser: false });
-      const isRetryable = !response || (response.status !== 429 && isTransient(response));
-      if (!isRetryable || attempt === ATTEMPTS || this.#internals.isClosed()) {
+      if (response?.status === 401 && isRead && asUser) return this.call(method, path, { expects, asUser: false });
+      const limit = response?.status !== 429 ? attempts : isRead ? Math.max(attempts, LIMITED_READ_ATTEMPTS) : 1;
+      if ((response && !isTransient(response)) || attempt >= limit || this.#internals.isClosed()) {
         throw new RequestError(response ? { ...response.body, status: response.status, retry_after: response.waitMs / 1_000 } : {});
       }
       delayed?.();

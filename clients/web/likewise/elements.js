@@ -83,7 +83,7 @@ export function likedByOf(t, { count, hidden, liked, likers }, nameOf) {
 
 const STYLE = `
 :host { display: inline-flex; flex-wrap: wrap; align-items: baseline; gap: 0 .4em; max-width: 100% }
-:host([hidden]) { display: none }
+:host([hidden]), [hidden] { display: none }
 button { all: unset; cursor: pointer; display: inline-flex; align-items: baseline; gap: .35em; padding: .2em .4em; border-radius: .3em }
 button:focus-visible { outline: 2px solid; outline-offset: 2px }
 svg { width: 1.15em; height: 1.15em; vertical-align: -.2em; fill: none; stroke: currentColor; stroke-width: 2; stroke-linejoin: round }
@@ -93,7 +93,7 @@ svg { width: 1.15em; height: 1.15em; vertical-align: -.2em; fill: none; stroke: 
 [part=count]:empty, [part=liked-by]:empty { display: none }
 [part=liked-by] { flex: 1 9em; overflow-wrap: anywhere }
 [part=note], [part=sign-in] { font-size: .85em }
-[part=sign-in] { color: inherit; text-decoration: underline }
+a, [part=sign-in] { color: inherit; text-decoration: underline }
 [part=note]:empty { position: absolute }
 @media (prefers-reduced-motion: no-preference) {
   svg { transition: scale .15s }
@@ -125,7 +125,7 @@ function define(name, binding, build) {
   }
   const connected = new Set();
   customElements.define(name, class extends HTMLElement {
-    static observedAttributes = ['post', 'label', 'likers', 'reactions', 'sort'];
+    static observedAttributes = ['post', 'label', 'likers', 'reactions', 'sort', 'count', 'liked'];
     #cleanups = [];
     #start = build(this, () => binding[0]);
 
@@ -161,6 +161,13 @@ function attach(loading, element, post, client, options, ...more) {
   return () => stop();
 }
 
+/** A write clears the selection, and screen readers announce it. */
+export function write(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+export const shorten = (name) => name?.replace(/^(.{29}).{2,}/u, '$1…');
+
 let sheet;
 
 /** Defines `<like-button post="…">`. Calling this again rebinds the existing buttons to the new client. */
@@ -175,7 +182,10 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
     note.setAttribute('role', 'status');
     heart.append(heartIcon());
     button.append(heart, count);
-    root.append(button, likedBy, note);
+    const slot = document.createElement('slot');
+    root.append(slot, button, likedBy, note);
+    // Templates and React 18 write false as a string.
+    const has = (flag) => ![null, 'false'].includes(element.getAttribute(flag));
     button.addEventListener('click', async () => {
       const { error: detail } = await currentClient().toggle(element.getAttribute('post'));
       if (detail) element.dispatchEvent(new CustomEvent('likewise-rejected', { bubbles: true, composed: true, detail }));
@@ -186,10 +196,15 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       let isLoading = !isEnglish(element, client);
       let current = null;
       let knownName = () => null;
-      const likers = element.hasAttribute('likers');
+      let writeNames = write;
+      const likers = has('likers');
+      const initialCount = /^\d+$/.exec(element.getAttribute('count'));
+      const initial = (initialCount || has('liked')) && { count: initialCount && Number(initialCount), liked: has('liked') };
+      // The element's own content stays until the reactions replace it.
+      button.hidden = has('reactions');
+      slot.hidden = !button.hidden;
       // A hidden count shows likers without the attribute, on pages that do not expect to see ids.
       const nameOf = (user) => knownName(user) ?? (likers && !current.likers.some((other) => knownName(other.user)) ? user : null);
-      const shortNameOf = (user) => nameOf(user)?.replace(/^(.{29}).{2,}/u, '$1…');
       const show = (state) => {
         current = state;
         const ownLabel = element.getAttribute('label');
@@ -201,13 +216,11 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
           durationMs: root.activeElement === button ? 0 : undefined,
           onShow: (shown) => button.setAttribute('aria-label', nameFor(shown)),
         });
-        const names = likers && state.disabled.includes('sample') ? t('button.likersDisabled') : likedByOf(t, state, shortNameOf);
-        for (const [part, text] of [[likedBy, isLoading ? '' : names], [note, noteOf(t, state)]]) {
-          // A screen reader would announce the note again on every write.
-          if (part.textContent !== text) part.textContent = text;
-        }
+        const names = likers && state.disabled.includes('sample') ? t('button.likersDisabled') : likedByOf(t, state, (user) => shorten(nameOf(user)));
+        writeNames(likedBy, isLoading ? '' : names, state);
+        write(note, noteOf(t, state));
       };
-      const stops = [client.watch(post, show, { likers }), client.observe(element, post), () => { current = null; }];
+      const stops = [client.watch(post, show, { likers, initial, lazy: true }), client.observe(element, post), () => { current = null; }];
       if (isLoading) {
         translatorOf(element, client).catch(() => english).then((loaded) => {
           [t, isLoading] = [loaded, false];
@@ -216,12 +229,12 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       }
       const { profiles, signIn } = client[Symbol.for('likewise.internals')].options();
       if (profiles || signIn) {
-        stops.push(attach(import('./accounts.js'), element, post, client, options, (names) => {
-          knownName = names;
+        stops.push(attach(import('./accounts.js'), element, post, client, options, (...given) => {
+          [knownName, writeNames] = given;
           show(current);
         }));
       }
-      if (element.hasAttribute('reactions')) {
+      if (button.hidden) {
         stops.push(attach(import('./reactions.js'), element, post, client, options));
       }
       return stops;

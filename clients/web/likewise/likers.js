@@ -4,7 +4,8 @@
 import { profilesOf, showAvatar, showName, signInControl } from './accounts.js';
 import { Requests } from './compose.js';
 import { displayForm } from './display.js';
-import { emojiOf, namesOf, Reactions } from './reactions.js';
+import { Reactions } from './reaction-counts.js';
+import { emojiOf, namesOf } from './reactions.js';
 import { arrange, h, internalsOf, sheetOf, write } from './shared.js';
 import { STYLE } from './theme.js';
 
@@ -77,7 +78,7 @@ class LikerList {
     observer.observe(element);
     const render = () => this.#render();
     this.#cleanups = [() => observer.disconnect(), () => root.replaceChildren(), client.observe(element, post), this.#profiles.watch(render)];
-    this.#cleanups.push(client.watch(post, () => this.#onPostChanged()));
+    this.#cleanups.push(client.watch(post, () => this.#onPostChanged(), { lazy: true }));
     namesOf(client).then((names) => {
       if (!names || !this.#cleanups) return;
       this.#reactions = new Reactions(client, post, names);

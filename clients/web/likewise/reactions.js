@@ -1,12 +1,12 @@
 // The reactions of `<like-button reactions>`: a button for each reaction in use, and a menu with all of them.
 // elements.js loads this module when such a button appears.
 
+import { Requests } from './compose.js';
 import { displayForm } from './display.js';
-import { isTransient } from './protocol.js';
-import { arrange, fire, h, icon, internalsOf, pause, sheetOf, write } from './shared.js';
+import { Reactions } from './reaction-counts.js';
+import { arrange, fire, h, icon, sheetOf, write } from './shared.js';
 
 const STYLE = `
-[hidden] { display: none !important }
 :host { align-items: center; row-gap: .4em }
 .chips { display: contents }
 [part=reactions] { display: inline-flex; flex-wrap: wrap; gap: .35em }
@@ -40,71 +40,10 @@ export const emojiOf = (name) => h('span', /[\d#*]/.test(name) ? {} : { class: '
 
 /** Resolves to the reaction names, read once per client, or to null if the request is rejected or the client closed. */
 export function namesOf(client) {
-  const internals = internalsOf(client);
-  const read = async () => {
-    const init = { asUser: false, isValid: ({ reactions }) => Array.isArray(reactions) };
-    for (let attempt = 1; !internals.isClosed(); attempt += 1) {
-      const response = await internals.request('GET', '/v1/reactions', init).catch(() => null);
-      if (response && !isTransient(response)) return response.body.reactions ?? null;
-      await pause(internals, internals.retryDelayMs(attempt));
-    }
-    return null;
-  };
+  const read = () => new Requests(client, '').call('GET', '/v1/reactions', { asUser: false, expects: 'reactions', attempts: Infinity })
+    .then(({ reactions }) => reactions, () => null);
   if (!namesByClient.has(client)) namesByClient.set(client, read());
   return namesByClient.get(client);
-}
-
-/** The reactions of one post as the user sees them: the node's last response plus the taps in flight. */
-export class Reactions {
-  #client;
-  #post;
-  #names;
-
-  constructor(client, id, names) {
-    this.#client = client;
-    this.#post = internalsOf(client).addExtra(id, 'reactions');
-    this.#names = names;
-  }
-
-  get isKnown() {
-    return this.#post.hidden || this.#post.details.reactions !== undefined;
-  }
-
-  // The response to a tap omits the reactions if all are plain likes, so the first reaction is derived from the likes.
-
-  /** The user's reaction according to the node, or null. */
-  get #serverReaction() {
-    const { baseLiked, ownReaction } = this.#post;
-    return baseLiked ? ownReaction ?? this.#names[0] : null;
-  }
-
-  /** Returns a reaction's count according to the node. */
-  #serverCount(name) {
-    const { serverCount, details } = this.#post;
-    const counts = new Map(Object.entries(details.reactions ?? {}));
-    if (name !== this.#names[0]) return counts.get(name) ?? 0;
-    counts.delete(name);
-    return [...counts.values()].reduce((rest, count) => rest - count, serverCount);
-  }
-
-  isMine(name) {
-    const { tap } = this.#post;
-    return tap ? tap.liked && name === (tap.reaction ?? this.#serverReaction ?? this.#names[0]) : name === this.#serverReaction;
-  }
-
-  /** Null if the counts are hidden. */
-  count(name) {
-    if (this.#post.hidden) return null;
-    const own = Number(this.isMine(name));
-    return Math.max(own, this.#serverCount(name) + own - Number(name === this.#serverReaction));
-  }
-
-  /** Calls `rejected` with the problem if the tap is rolled back. */
-  async toggle(name, rejected) {
-    const { id } = this.#post;
-    const { error } = await (this.isMine(name) ? this.#client.unlike(id) : this.#client.like(id, name));
-    if (error) rejected(error);
-  }
 }
 
 /** Creates a menu of all reactions, and its button. The menu is a popover, so that no ancestor clips it. */
@@ -154,18 +93,19 @@ function makeMenu(names, label, pick) {
 function show(element, id, client, { t }, names) {
   const root = element.shadowRoot;
   const reactions = new Reactions(client, id, names);
-  const heart = root.querySelector('[part=button]');
-  const toggle = (name) => reactions.toggle(name, (problem) => fire(element, 'likewise-rejected', problem));
+  const toggle = async (name) => {
+    const { error } = await reactions.toggle(name);
+    if (error) fire(element, 'likewise-rejected', error);
+  };
   const chips = names.map((name) => h('button', { type: 'button', onclick: () => toggle(name) }, emojiOf(name), h('span')));
   const { opener, menu, items } = makeMenu(names, t('reactions.choose'), toggle);
   const row = h('span', { class: 'chips' });
   const group = h('span', { part: 'reactions', role: 'group', 'aria-label': element.getAttribute('label') ?? t('reactions.group') }, row, opener, menu);
   sheet ??= sheetOf(STYLE);
   if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
-  heart.after(group);
+  root.querySelector('[part=button]').after(group);
 
   const render = () => {
-    const { isKnown } = reactions;
     names.forEach((name, i) => {
       const [count, isMine] = [reactions.count(name), reactions.isMine(name)];
       const display = count === null ? '' : displayForm(count, t.locale);
@@ -178,17 +118,13 @@ function show(element, id, client, { t }, names) {
     // The first reaction is the plain like, so it replaces the heart. A focused button is never removed.
     const isShown = (name, i) => i === 0 || reactions.count(name) > 0 || reactions.isMine(name) || chips[i] === root.activeElement;
     arrange(row, chips.filter((_, i) => isShown(names[i], i)));
-    group.hidden = !isKnown;
-    if (isKnown && root.activeElement === heart) chips[0].focus();
-    heart.hidden = isKnown;
   };
   // Deferred, because no element has the focus during this event.
   row.addEventListener('focusout', () => setTimeout(() => group.isConnected && render()));
-  const stop = client.watch(id, render);
+  const stop = client.watch(id, render, { lazy: true });
   return () => {
     stop();
     group.remove();
-    heart.hidden = false;
   };
 }
 
@@ -197,7 +133,10 @@ export function attach(element, post, client, options) {
   let stop = null;
   let isOn = true;
   namesOf(client).then((names) => {
-    if (isOn && names?.length > 0) stop = show(element, post, client, options, names);
+    if (!isOn) return;
+    element.shadowRoot.querySelector('slot').hidden = true;
+    if (names?.length > 0) stop = show(element, post, client, options, names);
+    else element.shadowRoot.querySelector('[part=button]').hidden = false;
   });
   return () => {
     isOn = false;

@@ -3,6 +3,8 @@
 
 import { DAY_MS, isTransient, newIdempotencyKey } from './protocol.js';
 
+export { write } from './elements.js';
+
 /** Returns the client's interface for these modules, which likewise.js defines. */
 export const internalsOf = (client) => client[Symbol.for('likewise.internals')];
 
@@ -25,11 +27,6 @@ export function icon(d) {
   path.setAttribute('d', d);
   svg.append(path);
   return svg;
-}
-
-/** Sets the text only if it differs, because a write clears the selection and is announced by screen readers. */
-export function write(element, text) {
-  if (element.textContent !== text) element.textContent = text;
 }
 
 /** Sets the children of a parent with as few moves as possible, because a moved element loses the focus. */

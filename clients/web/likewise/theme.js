@@ -39,8 +39,13 @@ textarea::placeholder { color: var(--muted) }
 [part=comment] { margin-top: .9em }
 [part=comment] header, .facts { display: flex; flex-wrap: wrap; gap: 0 .5em; align-items: baseline }
 [part=name] { font-weight: 650; overflow-wrap: anywhere; min-width: 0 }
-[part=profile] { color: inherit; text-decoration: none; outline-offset: -2px }
-[part=profile]:hover { text-decoration: underline }
+[part=profile], [part=permalink] { color: inherit; text-decoration: none; outline-offset: -2px }
+[part=link] { color: inherit; text-underline-offset: .15em }
+[part=linked], [part=notice] { --tint: color-mix(in srgb, var(--color) 9%, transparent); background: var(--tint); border-radius: .3em }
+[part=linked] { margin-bottom: .5em; box-shadow: 0 0 0 .4em var(--tint); outline-offset: .4em }
+[part=notice] { margin-top: .9em; padding: .6em .75em }
+@media (forced-colors: active) { [part=linked] { outline: 2px solid Highlight } }
+:is([part=profile], [part=permalink]):hover { text-decoration: underline }
 [part=time] { font-size: .8em; color: var(--muted) }
 [part=badge] { padding: 0 .55em; border: 1px solid var(--line); border-radius: 1em; font-size: .75em }
 /* Stacked accents must not paint over other comments. */

@@ -9,15 +9,14 @@ const isPage = ({ method, path }) => method === 'GET' && path.endsWith('/comment
 const commentOf = (id, text, more) => ({ id, text, author: 'u1', at: '2030-01-01T00:00:00Z', status: 'visible', likes: 0, replies: 0, ...more });
 
 /** Creates a list for p1, with a node that accepts each id once. */
-async function listing({ comments = [], cursor = null, before = () => {}, ready = 'form', ...options } = {}) {
+async function listing({ comments = [], cursor = null, before = () => {}, ready = 'form', page = {}, me = {}, attributes = {}, ...options } = {}) {
   const made = world({ pollMs: 6e6, livePollMs: 6e6, ...options });
   const node = { losesResponse: false };
   before(made.net);
   const serve = ({ method, path, body }) => {
     const success = (json) => response(200, structuredClone(json), { Date: new Date(NODES_TIME).toUTCString() });
-    if (path === '/v1/me/settings') return success({ user: 'u1' });
-    if (path.endsWith('settings')) return success({ comments: 'on' });
-    if (isPage({ method, path })) return success({ count: comments.length, comments, next_cursor: cursor });
+    if (path === '/v1/me/settings') return success({ user: 'u1', ...me });
+    if (isPage({ method, path })) return success({ count: comments.reduce((sum, { replies }) => sum + 1 + replies, 0), comments, next_cursor: cursor, settings: { comments: 'on' }, ...page });
     if (method === 'PATCH') return success(Object.assign(comments.find(({ id }) => path.endsWith(id)), JSON.parse(body)));
     if (!isAdd({ method, path })) return undefined;
     const { id, text } = JSON.parse(body);
@@ -25,10 +24,10 @@ async function listing({ comments = [], cursor = null, before = () => {}, ready 
     return node.losesResponse ? networkError() : success(comments.find((other) => other.id === id));
   };
   made.net.rules.push((request) => node.first?.(request) ?? serve(request));
-  const element = placed(defineCommentList, made.client, { post: 'p1' });
+  const element = placed(defineCommentList, made.client, { post: 'p1', ...attributes });
   const one = (part) => element.shadowRoot?.querySelector(`[part~=${part}]`);
   const texts = () => [...element.shadowRoot.querySelectorAll('[part=text]')].map((text) => text.textContent);
-  await eventually(made.clock, () => one(ready)?.hidden === false);
+  await eventually(made.clock, () => made.net.requests.some(isPage) && one(ready)?.hidden === false);
   const send = async (text) => {
     one('field').value = text;
     one('field').dispatchEvent(new Event('input'));
@@ -49,9 +48,7 @@ export const tests = {
 
   async 'an approval names the version on screen, and a rejected one shows the current comment'() {
     const waiting = commentOf('c1', 'harmless', { author: 'u2', status: 'restricted', version: 'v1' });
-    const isSettings = ({ path }) => path === '/v1/posts/p1/settings';
-    const before = (net) => net.rules.push((request) => (isSettings(request) ? response(200, { author: 'u1' }) : undefined));
-    const { net, node, clock, element, one, texts } = await listing({ comments: [waiting], before, ready: 'approve' });
+    const { net, node, clock, element, one, texts } = await listing({ comments: [waiting], page: { post_author: 'u1' }, ready: 'approve' });
     const reject = async (status, details, current) => {
       node.first = ({ method, path }) => {
         if (method === 'PUT') return response(status, { status, ...details });
@@ -190,7 +187,8 @@ export const tests = {
   async 'names and avatars replace ids without moving a comment'() {
     const calls = [];
     const profiles = (users) => new Promise((resolve) => { calls.push({ users, resolve }); });
-    const comments = [commentOf('a', 'one', { author: 'u2', mention: 'u3', pinned: true }), commentOf('b', 'two', { author: 'u2' })];
+    const at = '2029-01-01T00:00:00Z'; // shown as a date, which does not change during the test
+    const comments = [commentOf('a', 'one', { author: 'u2', at, mention: 'u3', pinned: true }), commentOf('b', 'two', { author: 'u2', at })];
     const { clock, element, one } = await listing({ comments, profiles });
     const all = (selector) => [...element.shadowRoot.querySelectorAll(selector)];
     const places = () => all('li, time, footer, [part=avatar], [part=text] span').map((each) => each.getBoundingClientRect());
@@ -261,5 +259,78 @@ export const tests = {
     equal(one('like').ariaLabel, 'Like, 3 likes');
     await clock.advance(100);
     equal([one('like').ariaLabel, one('comment').querySelector('[part=note]').textContent], ['Like, 2 likes', 'This comment is no longer there.']);
+  },
+
+  async 'a rate-limited read waits as long as it is told, and is retried without a click'() {
+    let rejections = 8;
+    const before = (net) => net.rules.push((request) => isPage(request) && (rejections -= 1) >= 0 && problem(429, 'too-many-requests', { 'Retry-After': '2' }));
+    const { net, texts } = await listing({ comments: [commentOf('a', 'one')], before, retryMaxMs: 500 });
+    const times = net.requests.filter(isPage).map(({ at }) => at);
+    equal([texts(), times.length, times.slice(1).filter((at, i) => at - times[i] < 2_000)], [['one'], 9, []]);
+  },
+
+  async 'a visible list recovers from an outage by itself'() {
+    let isDown = true;
+    const before = (net) => net.rules.push((request) => isDown && isPage(request) && networkError());
+    const { clock, texts } = await listing({ comments: [commentOf('a', 'one')], before, pollMs: 30_000 });
+    isDown = false;
+    await clock.advance(40_000);
+    equal(texts(), ['one']);
+  },
+
+  async 'the first page of the best comments is ranked with the option follows'() {
+    const followsOf = async (follows, attributes) => {
+      const { net } = await listing({ follows, attributes });
+      return new URLSearchParams(net.requests.find(isPage).search).get('follows');
+    };
+    equal([await followsOf(['a&b', 7, 'c,d']), await followsOf(null), await followsOf([]), await followsOf(['a'], { sort: 'new' })], ['a&b,7', null, null, null]);
+    equal((await followsOf(Array.from({ length: 500 }, (_, i) => i))).split(',').length, 100);
+    ok(encodeURIComponent(await followsOf(Array.from({ length: 100 }, (_, i) => 'é'.repeat(60) + i))).length <= 4_000, 'long ids fit into a URL');
+  },
+
+  async 'a banned user sees when the ban ends, and can only like and delete until then'() {
+    const until = '2030-01-01T01:00:00Z';
+    const comments = [commentOf('a', 'mine'), commentOf('b', 'other', { author: 'u2' }), commentOf('c', 'hidden', { status: 'filtered', appeal: 'available' }),
+      commentOf('d', 'waiting', { author: 'u2', status: 'restricted' })];
+    const { clock, element, one } = await listing({ comments, me: { ban: { until } }, page: { post_author: 'u1' }, ready: 'delete' });
+    const actions = () => [...new Set([...element.shadowRoot.querySelectorAll('[part~=action]')].map(({ part }) => part[1]))].sort().join(' ');
+    const end = new Date(until).toLocaleString('en', { dateStyle: 'long', timeStyle: 'short' });
+    ok(element.shadowRoot.textContent.includes(`You are banned from taking part on this site until ${end}.`), 'the notice');
+    equal([one('form').hidden, actions()], [true, 'delete like']);
+    await clock.advance(3_700_000);
+    equal([one('form').hidden, actions()], [false, 'appeal approve delete edit like pin reply report']);
+    ok(!element.shadowRoot.textContent.includes('banned'), 'the notice is gone');
+  },
+
+  async 'a ban that begins while the user writes replaces the form, and takes its focus'() {
+    const me = {};
+    const { node, element, one, send } = await listing({ me });
+    me.ban = {};
+    node.first = (request) => (isAdd(request) ? problem(403, 'banned') : undefined);
+    one('field').focus();
+    await send('mine');
+    equal([one('form').hidden, element.shadowRoot.activeElement.textContent], [true, 'You are banned from taking part on this site.']);
+  },
+
+  async 'the count follows the own replies and deletions without another read'() {
+    for (const [deleted, rest] of [['marker', '2 comments'], ['hide', '0 comments']]) {
+      const page = { settings: { comments: 'on', deleted } };
+      const { clock, net, node, element, one } = await listing({ comments: [commentOf('a', 'top', { replies: 2 })], page });
+      node.first = ({ method, path, body }) => {
+        if (path.endsWith('/replies')) return response(200, { comments: [], next_cursor: 'more' });
+        if (method === 'DELETE') return response(204);
+        return isAdd({ method, path }) ? response(201, commentOf('r', JSON.parse(body).text, { parent: 'a' })) : undefined;
+      };
+      const act = async (id, action) => {
+        const article = element.shadowRoot.querySelector(`[data-id=${id}] article`);
+        article.querySelector(`[part~=${action}]`).click();
+        if (action === 'reply') article.querySelector('textarea').value = 'answer';
+        article.querySelector('[part=send]').click();
+        await clock.advance(5_000);
+        return one('title').textContent;
+      };
+      equal([await act('a', 'reply'), await act('r', 'delete'), await act('a', 'delete')], ['4 comments', '3 comments', rest]);
+      equal(net.requests.filter(isPage).length, 1, 'reads of the page');
+    }
   },
 };

@@ -16,7 +16,7 @@ async function reacting(entry = {}, options = {}) {
   const element = placed(defineLikeButton, made.client, { post: 'p1', reactions: '' });
   const all = (selector) => [...element.shadowRoot.querySelectorAll(selector)];
   const shown = () => all('[part~=reaction]').map((chip) => chip.textContent + (chip.ariaPressed === 'true' ? '*' : '')).join(' ');
-  await eventually(made.clock, () => all('[part=reactions]')[0]?.hidden === false);
+  await eventually(made.clock, () => all('[part=reactions]')[0] && made.net.requests.some(({ search }) => search.includes('reactions')));
   const pick = (name) => {
     all('[part=choose]')[0].click();
     all('[part=menu] button').find((item) => item.textContent === name).click();
@@ -32,6 +32,22 @@ export const tests = {
     equal(net.requests.map(({ path, search }) => path + search), ['/v1/likes:lookup']);
     const onDemand = /\/likewise\/(accounts|comments?|compose|likers|reactions|shared|theme|work)\.js/;
     equal(performance.getEntriesByType('resource').filter(({ name }) => onDemand.test(name)), []);
+  },
+
+  async 'the content of the element stays until the reactions replace it, and no heart appears in between'() {
+    for (const [given, expected] of [[response(200, { reactions: ['👍'] }), ['reaction']], [problem(403, 'insufficient-scope'), ['button']]]) {
+      const { clock, net, client } = world();
+      let respond;
+      net.once(({ path }) => path === '/v1/reactions', () => new Promise((resolve) => { respond = resolve; }));
+      const element = placed(defineLikeButton, client, { post: 'p1', reactions: '' });
+      const content = element.appendChild(document.createElement('span'));
+      const shown = () => [...element.shadowRoot.querySelectorAll('[part=button], [part=reaction]')].filter((each) => each.checkVisibility()).map(({ part }) => `${part}`);
+      await eventually(clock, () => respond);
+      equal([content.checkVisibility(), shown()], [true, []]);
+      respond(given);
+      await clock.advance(10);
+      equal([content.checkVisibility(), shown()], [false, expected]);
+    }
   },
 
   async 'a change of the reaction shows at once, and is retried with its key'() {

@@ -236,6 +236,39 @@ export const tests = {
     equal(likedByOf(english, { count: null, hidden: false, liked: true, likers: [{ user: 'Al' }] }, String), '', 'without a count');
   },
 
+  async likedByLinksTheNameAndNotTheSameLettersElsewhere() {
+    for (const [name, url, links] of [['y', '/u/y', [['Liked by ', 'y', '/u/y']]], ['Ann', 'javascript:1', []]]) {
+      const all = await button({ p: 3 }, { profiles: () => ({ u8: { name, url } }) });
+      all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p: { count: 3, liked: false, sample: [{ user: 'u8' }] } } }));
+      all.host.setAttribute('likers', '');
+      await eventually(all.clock, () => part(all, 'liked-by') === `Liked by ${name} and 2 others`);
+      const found = [...all.host.shadowRoot.querySelectorAll('a')];
+      equal(found.map((link) => [link.previousSibling.data, link.textContent, link.getAttribute('href')]), links);
+      all.button.click();
+      ok(found.every((link) => link.isConnected), 'a new text keeps the link, and thus its focus');
+    }
+  },
+
+  async buttonStartsFromItsAttributes() {
+    for (const [attributes, expected] of [
+      ['count=3 liked', ['Like, 3 likes', 'true']],
+      ['count=0 liked=false', ['Like, 0 likes', 'false']],
+      ['liked=true', ['Like', 'true']],
+      ['count=-1', ['Like', 'false']],
+      ['count=""', ['Like', 'false']],
+    ]) {
+      const { clock, net, client } = world();
+      const name = `like-button-${(defined += 1)}`;
+      document.body.innerHTML = `<${name} post=p ${attributes}><b>♥ 3</b></${name}>`;
+      const host = document.body.firstChild;
+      defineLikeButton(client, { name });
+      const all = { button: host.shadowRoot.querySelector('button') };
+      equal([label(all), host.firstChild.checkVisibility()], [expected, false], attributes);
+      net.counts.p = 1;
+      await eventually(clock, () => `${label(all)}` === 'Like, 1 like,false');
+    }
+  },
+
   async labelAttributeNamesButton() {
     const all = await button({ p: 12 });
     all.host.setAttribute('label', 'Like the sunrise');

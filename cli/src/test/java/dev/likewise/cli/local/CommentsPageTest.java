@@ -222,7 +222,7 @@ class CommentsPageTest {
         press(Keys.TAB);
         send("helo");
         awaitTexts("[part=title], [part=text], .unseen", "1 comment|helo|Your comment is posted.");
-        press(Keys.TAB, Keys.TAB, Keys.SPACE);
+        press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.SPACE);
         awaitValue("focused().ariaLabel", "Like, 1 like");
 
         press(Keys.TAB, Keys.TAB, Keys.ENTER, Keys.ESCAPE);

@@ -129,6 +129,11 @@ class ClientModuleTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> urlsInCommentsBecomeSafeLinks() {
+        return testsOf("links");
+    }
+
+    @TestFactory
     Stream<DynamicTest> thePageSuppliesProfilesAndTheSignIn() {
         return testsOf("accounts");
     }

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import * as web from '@likewise/web';
 import * as react from '@likewise/web/react';
 import { buildSync } from 'esbuild';
-import { createElement } from 'react';
+import { createElement, version } from 'react';
 import { renderToString } from 'react-dom/server';
 
 const [node, token, guide] = process.argv.slice(2);
@@ -23,6 +23,10 @@ for (const file of ['likewise.js', ...readdirSync('node_modules/@likewise/web/li
 const component = (markdown) => /```tsx\n(.*?)```/s.exec(markdown)[1];
 assert.equal(component(readFileSync(guide, 'utf8')), component(packed('README.md')), 'the guide shows a different component');
 writeFileSync('Shop.tsx', component(packed('README.md')).replace('http://127.0.0.1:8080', node));
+for (const name of ['Reactions', 'Discussion']) {
+  const blocks = [...readFileSync(guide, 'utf8').matchAll(/```tsx\n(.*?)```/gs)].map(([, code]) => code);
+  writeFileSync(`${name}.tsx`, blocks.find((code) => code.includes(`export function ${name}(`)));
+}
 execFileSync('node_modules/.bin/tsc', { stdio: 'inherit' });
 
 // The types are written by hand, so check that they match the code.
@@ -41,10 +45,13 @@ const { Shop } = await import('./built/Shop.js');
 const html = renderToString(createElement(Shop, { token: null }));
 assert.match(html, /<button type="button" aria-pressed="false" aria-label="Like">♡/);
 assert.throws(() => renderToString(createElement(() => react.useLike('teapot').display)), /LikewiseProvider/);
+const { Article } = await import('./built/Article.js');
+const article = renderToString(createElement(Article, { run: version, url: node, token }));
+assert.match(article, /aria-pressed="true" aria-label="Like, 1,234 likes">♥/);
 
 const script = buildSync({ entryPoints: ['built/page.js'], bundle: true, format: 'esm', write: false }).outputFiles[0].text;
-const page = `<!doctype html><meta charset=utf-8><script type=module src=/page.js></script>
-<body data-node="${node}" data-token="${token}"><main>${html}</main>`;
+const page = `<!doctype html><html lang=de><meta charset=utf-8><script type=module src=/page.js></script>
+<body data-node="${node}" data-token="${token}"><main>${html}</main><article>${article}</article>`;
 const server = createServer(async (request, response) => {
   if (request.url === '/report') server.emit('report', await text(request));
   const isScript = request.url === '/page.js';
@@ -52,7 +59,7 @@ const server = createServer(async (request, response) => {
 }).listen(0, '127.0.0.1');
 await once(server, 'listening');
 const flags = ['--headless=new', '--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--no-first-run',
-  '--disable-background-networking', '--disable-component-update', `--user-data-dir=${process.cwd()}/profile`];
+  '--disable-background-networking', '--disable-component-update', `--user-data-dir=${process.cwd()}/profile-${version}`];
 const browser = spawn('chromium', [...flags, `http://127.0.0.1:${server.address().port}/`], { stdio: 'ignore' });
 const ended = once(browser, 'exit');
 try {
@@ -63,4 +70,4 @@ try {
   server.close();
   server.closeAllConnections();
 }
-console.log('The package is type-checked, renders on a server, and works in a browser.');
+console.log(`With React ${version}, the package is type-checked, renders on a server, and works in a browser.`);

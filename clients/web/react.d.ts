@@ -1,5 +1,5 @@
-import type { ReactElement, ReactNode } from 'react';
-import type { LikeState, Likewise, Options, PostId, Profile } from './likewise.js';
+import type { DetailedHTMLProps, HTMLAttributes, ReactElement, ReactNode } from 'react';
+import type { InitialState, LikeState, Likewise, Options, PostId, Profile } from './likewise.js';
 
 export interface LikewiseProviderProps extends Options {
   url: string | readonly string[];
@@ -20,7 +20,46 @@ export function LikewiseProvider(props: LikewiseProviderProps): ReactElement;
  */
 export function useLikewise(): Likewise | null;
 
+/** An entry of `GET /v1/likes?posts=…&with=reactions,comments`, or any part of it. */
+export interface InitialLike extends InitialState {
+  hidden?: boolean | undefined;
+  comment_count?: number | undefined;
+  /** The counts by reaction. */
+  reactions?: Readonly<Record<string, number>> | undefined;
+  /** The user's own reaction, if any. */
+  mine?: readonly string[] | undefined;
+}
+
+export interface LikeOptions {
+  /** Reads `likers`. */
+  likers?: boolean | undefined;
+  /** Reads `commentCount`. */
+  comments?: boolean | undefined;
+  /** Reads `reactions` and `reaction`. */
+  reactions?: boolean | undefined;
+  /** Rendered on a server, and in the browser until a node responds. */
+  initial?: InitialLike | null | undefined;
+}
+
+export interface Reaction {
+  name: string;
+  /** Null if the counts are hidden. */
+  count: number | null;
+  display: string;
+  mine: boolean;
+}
+
 export interface Like extends LikeState {
+  /** The number of comments and replies. Null until it is known. */
+  commentCount: number | null;
+  /** The formatted `commentCount`, or empty. */
+  commentDisplay: string;
+  /** All reactions that the nodes offer. Until they have responded, those of `initial`. */
+  reactions: readonly Reaction[];
+  /** The user's own reaction. */
+  reaction: string | null;
+  /** Chooses a reaction, or removes it if it is the user's own. Never rejects: `error` reports a rollback. */
+  react: (name: string) => Promise<LikeState>;
   /** A note in the page's language that a tap was rolled back or has not been delivered yet. Otherwise empty. */
   note: string;
   /** Likes or unlikes. Never rejects: `error` reports a rollback. */
@@ -42,7 +81,7 @@ export interface Like extends LikeState {
  *
  * @throws Error if there is no provider above the component
  */
-export function useLike(post: PostId, options?: { likers?: boolean }): Like;
+export function useLike(post: PostId, options?: LikeOptions): Like;
 
 /**
  * A user's name and avatar from the provider's `profiles`. Both are null until they arrive, or if there are none.
@@ -50,3 +89,26 @@ export function useLike(post: PostId, options?: { likers?: boolean }): Like;
  * @throws Error if there is no provider above the component
  */
 export function useProfile(user: string | number | null | undefined): Profile;
+
+/** React 18 does not translate `className` for custom elements. */
+type ElementProps<Attributes = unknown> = DetailedHTMLProps<HTMLAttributes<HTMLElement>, HTMLElement> & Attributes & {
+  class?: string | undefined;
+};
+
+declare module 'react' {
+  namespace JSX {
+    interface IntrinsicElements {
+      'like-button': ElementProps<{
+        post: PostId;
+        label?: string | undefined;
+        likers?: boolean | undefined;
+        reactions?: boolean | undefined;
+        count?: number | null | undefined;
+        liked?: boolean | undefined;
+      }>;
+      'comment-list': ElementProps<{ post: PostId; sort?: 'top' | 'new' | 'old' | undefined; href?: string | undefined }>;
+      'liker-list': ElementProps<{ post: PostId }>;
+      'moderation-queue': ElementProps;
+    }
+  }
+}

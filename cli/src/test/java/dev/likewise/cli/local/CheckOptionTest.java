@@ -218,8 +218,8 @@ class CheckOptionTest {
     }
 
     @Test
-    void aCertificateWithoutOneHostAsksForTheAdvertisedUrl() throws IOException {
-        String node = servingWith(new TestAuthority("ca").issue("spiffe://c/us"));
+    void aWildcardCertificateAsksForTheAdvertisedUrl() throws IOException {
+        String node = servingWith(new TestAuthority("ca").issueForHosts("likes.example", "*.likes.example"));
 
         assertThat(assertPasses(node).out()).contains("set advertise-http");
         assertThat(assertPasses(node + " --advertise-http https://us.example").out())

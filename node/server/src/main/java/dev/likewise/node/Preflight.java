@@ -155,7 +155,7 @@ public final class Preflight {
         int files = config.api().limits().connectionsMax() + StoreSettings.OPEN_FILES_MAX;
         return withDisclosedSecrets(
                 config.effective(),
-                List.of(tooFewFiles(files), volatileDisk(config.data().toAbsolutePath()), unknownUrl(config.api())));
+                List.of(tooFewFiles(files), volatileDisk(config.data().toAbsolutePath()), unknownUrl(config)));
     }
 
     private static List<String> withDisclosedSecrets(Map<String, String> settings, List<Optional<String>> warnings) {
@@ -181,17 +181,14 @@ public final class Preflight {
                 config.effective(), List.of(tooFewFiles(config.api().limits().connectionsMax()), noKeyCache));
     }
 
-    private static Optional<String> unknownUrl(ApiSettings api) {
-        Optional<TlsFiles> tls = api.tls().http();
+    private static Optional<String> unknownUrl(NodeConfig config) {
         try {
-            if (tls.isEmpty()
-                    || api.ports().advertiseHttp().isPresent()
-                    || api.ports().http().getAddress().isLoopbackAddress()
-                    || tls.get().onlyHost().isPresent()) {
+            if (config.publicUrl(config.api().ports().http()).isPresent()) {
                 return Optional.empty();
             }
-            return Optional.of("The public certificate does not name exactly one host, so clients may be unable to"
-                    + " fail over to this region: set advertise-http to its public URL");
+            return Optional.of("The public certificate does not say which host belongs to the region " + config.region()
+                    + ", so clients cannot discover this node: set advertise-http to the region's own URL, like https://"
+                    + config.region() + ".likes.example");
         } catch (IOException e) {
             return Optional.of(e.getMessage());
         }

@@ -174,8 +174,10 @@ public record ApiSettings(
                     agree = LOCAL,
                     pattern = HostPort.BASE_URL,
                     expected = "like https://eu.example",
-                    help = "The base URL at which clients reach this process. A node's default is the http address,"
-                            + " with the host of the public port's certificate if that names exactly one.")
+                    help = "The base URL at which clients reach this process, which no other region may share. A node's"
+                            + " default is the http address. With TLS, its host is the certificate's only name, or the"
+                            + " one that begins with the region, as in eu.likes.example. If that leaves it unknown, as"
+                            + " with a wildcard, the node warns and advertises no URL.")
             Optional<String> advertiseHttp,
 
             @Setting(

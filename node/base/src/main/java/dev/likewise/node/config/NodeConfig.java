@@ -6,13 +6,17 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.SettingSources.RawValue;
 import dev.likewise.node.config.Settings.NodeSettings;
 import dev.likewise.node.config.Settings.ReplicationSettings;
+import dev.likewise.node.security.TlsFiles;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.wire.Build;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** The parsed and validated configuration of a node; see {@code docs/reference/configuration.md}. Immutable. */
@@ -132,6 +136,24 @@ public final class NodeConfig {
 
     public String region() {
         return settings.node().identity().region();
+    }
+
+    /**
+     * Returns the URL that this node advertises to clients, or nothing if it has TLS and its certificate does not tell
+     * the region's host. Blocks.
+     *
+     * @param http the address of the public port
+     * @throws IOException if the certificate is unreadable
+     */
+    public Optional<String> publicUrl(InetSocketAddress http) throws IOException {
+        Optional<String> configured = api().ports().advertiseHttp();
+        Optional<TlsFiles> tls = api().tls().http();
+        if (configured.isPresent() || tls.isEmpty()) {
+            return configured.or(() -> Optional.of("http://" + HostPort.advertised(http)));
+        }
+        return tls.get()
+                .hostOf(region(), http.getAddress())
+                .map(host -> ("https://" + new HostPort(host, http.getPort())).replaceFirst(":443$", ""));
     }
 
     public String name() {

@@ -3,6 +3,7 @@ package dev.likewise.node.security;
 import dev.likewise.common.Pem;
 import dev.likewise.common.ProtectedFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,21 +35,35 @@ public record TlsFiles(PemFile certificates, PemFile key, long checkMillis) {
     }
 
     /**
-     * Returns the host name or IP address of the certificate, if it has exactly one and that is not a wildcard. Blocks.
+     * Returns the host at which clients can reach a region with this certificate: its only host, or else the only one
+     * whose first label is the region, or else the listen address. Any other host may be one that regions share, and a
+     * wildcard does not say which names exist. Blocks.
      *
      * @throws IOException if the certificate is unreadable
      */
-    public Optional<String> onlyHost() throws IOException {
+    public Optional<String> hostOf(String region, InetAddress listening) throws IOException {
+        List<String> hosts = hosts();
+        List<String> regional = hosts.stream()
+                .filter(host -> host.regionMatches(true, 0, region + ".", 0, region.length() + 1))
+                .toList();
+        List<String> local =
+                hosts.stream().filter(listening.getHostAddress()::equals).toList();
+        return Stream.of(hosts, regional, local)
+                .filter(candidates ->
+                        candidates.size() == 1 && !candidates.get(0).contains("*"))
+                .map(candidates -> candidates.get(0))
+                .findFirst();
+    }
+
+    private List<String> hosts() throws IOException {
         try {
-            List<String> hosts = Stream.ofNullable(
-                            certificates.certificates("PEM certificates")[0].getSubjectAlternativeNames())
+            return Stream.ofNullable(certificates.certificates("PEM certificates")[0].getSubjectAlternativeNames())
                     .flatMap(Collection::stream)
                     .filter(name -> HOST_NAME_TYPES.contains(name.get(0)))
                     .map(name -> (String) name.get(1))
                     .toList();
-            return hosts.stream().findFirst().filter(host -> hosts.size() == 1 && !host.contains("*"));
         } catch (CertificateParsingException e) {
-            return Optional.empty();
+            return List.of();
         }
     }
 

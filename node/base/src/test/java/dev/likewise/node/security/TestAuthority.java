@@ -9,6 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 
 /** A certificate authority for the links between nodes. */
 public final class TestAuthority {
@@ -51,6 +55,17 @@ public final class TestAuthority {
     /** Issues a server certificate for 127.0.0.1. */
     public Issued issueForLoopback() {
         return issue(valid(0, 2).addSanIpAddress("127.0.0.1"));
+    }
+
+    /** Issues a server certificate for these host names and IPv4 addresses. The builder's own methods reject wildcards. */
+    public Issued issueForHosts(String... hosts) throws IOException {
+        GeneralName[] names = Stream.of(hosts)
+                .map(host ->
+                        new GeneralName(host.matches("[0-9.]+") ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                .toArray(GeneralName[]::new);
+        return issue(valid(0, 2)
+                .addExtensionOctetString(
+                        Extension.subjectAlternativeName.getId(), false, new GeneralNames(names).getEncoded()));
     }
 
     private Issued issue(CertificateBuilder builder, String... uris) {

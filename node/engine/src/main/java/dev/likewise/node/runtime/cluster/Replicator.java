@@ -18,7 +18,6 @@ import dev.likewise.node.runtime.engine.SystemClock;
 import dev.likewise.node.runtime.peer.PeerLinks;
 import dev.likewise.node.runtime.peer.PeerLinks.LocalNode;
 import dev.likewise.node.runtime.peer.PeerSettings;
-import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.link.Gossip;
@@ -96,7 +95,7 @@ public final class Replicator implements EngineListener, AutoCloseable {
                     "joining: waiting for a peer to provide a snapshot; dialing {}",
                     config.peers().isEmpty() ? "the known members" : String.join(", ", config.peers()));
         }
-        String url = publicUrl(http);
+        Optional<String> url = config.publicUrl(http);
         InetSocketAddress address = links.start((bound, driver) -> gossip(bound, url, driver), health);
         store.onDamage(found -> links.storeDamaged(DAMAGED + found));
         lifecycle.after(Phase.JOINING, links::announceSynced);
@@ -115,20 +114,7 @@ public final class Replicator implements EngineListener, AutoCloseable {
         siblings.catchUp(() -> lifecycle.complete(Phase.CATCHING_UP), canServe ? CATCH_UP_MILLIS : 0);
     }
 
-    /** With TLS, a client can use only a host that the certificate names. */
-    private String publicUrl(InetSocketAddress http) throws IOException {
-        Optional<TlsFiles> tls = config.api().tls().http();
-        String guess = tls.isEmpty()
-                ? "http://" + HostPort.advertised(http)
-                : "https://"
-                        + tls.get()
-                                .onlyHost()
-                                .map(host -> new HostPort(host, http.getPort()).toString())
-                                .orElseGet(() -> HostPort.advertised(http));
-        return config.api().ports().advertiseHttp().orElse(guess);
-    }
-
-    private Gossip gossip(InetSocketAddress bound, String url, LinkDriver driver) {
+    private Gossip gossip(InetSocketAddress bound, Optional<String> url, LinkDriver driver) {
         String link = config.settings()
                 .node()
                 .advertiseGossip()
@@ -140,7 +126,7 @@ public final class Replicator implements EngineListener, AutoCloseable {
                 new ClusterMember(
                         0,
                         List.of(link),
-                        List.of(url),
+                        url.stream().toList(),
                         false,
                         config.settings().node().cell()),
                 MemberTable.merge(engine.members(), store.membersAtStart()),

@@ -86,7 +86,7 @@ export interface WatchOptions {
 }
 
 export interface Options {
-  /** One node, or several in the order in which they are tried. Required in bundled code. */
+  /** The address of every region, so that none is needed to start. Required unless a node serves the client. */
   url?: string | readonly string[] | undefined;
   /** The user id under `auth none`. With a token, it is only the key for stored data. */
   user?: string | number | null | undefined;

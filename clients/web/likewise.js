@@ -71,8 +71,6 @@ export class Likewise {
       reader,
       onAccepted: (post) => this.#channel?.postMessage({ post: post.id, liked: post.serverLiked, session: this.session }),
     });
-    // Server-side rendering does not need the nearest region.
-    if (options.regions && globalThis.location) regions.rank();
     this.#listenToPage();
     this.#openChannel();
     this.#taps.restore();
@@ -286,7 +284,7 @@ export class Likewise {
 const tag = [...globalThis.document?.scripts ?? []].find(({ src }) => src === import.meta.url);
 const baseUrl = /^([^?#]*)\/likewise\.js([?#]|$)/.exec(tag?.src ?? '')?.[1];
 if (baseUrl && !customElements.get('like-button')) {
-  const client = new Likewise({ url: tag.dataset.url ?? baseUrl });
+  const client = new Likewise({ url: tag.dataset.url?.match(/[^\s,]+/g) ?? baseUrl });
   defineLikeButton(client);
   if (!customElements.get('comment-list')) defineCommentList(client);
   if (!customElements.get('liker-list')) defineLikerList(client);

@@ -3,7 +3,7 @@
 
 /** likewise.d.ts documents the options. */
 const DEFAULTS = {
-  // One node or several, which are tried in order. There is no default if the code is bundled or loaded from a file.
+  // There is no default if the code is bundled or loaded from a file.
   url: /^https?:/.test(import.meta.url) ? new URL(import.meta.url).origin : null,
   user: null,
   token: null,

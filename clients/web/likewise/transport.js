@@ -252,6 +252,7 @@ export class Transport {
    * 429 does not delay other requests.
    */
   async requestOnce(method, path, asUser, { isValid, hasOwnLimit, isTap, ...init }) {
+    if (this.#regions.starting) await this.#regions.starting;
     for (let ms = isTap ? 0 : this.#pace(); (ms = Math.max(ms, this.#regions.waitMs())) > 0; ms = 0) {
       await new Promise((resolve) => this.#options.setTimeout(resolve, ms + backoff(this.#options, 1)));
     }
@@ -301,6 +302,7 @@ export class Transport {
   async socketAddress() {
     const { user } = this.#options;
     if (this.needsToken) await this.refreshToken();
+    if (this.#regions.starting) await this.#regions.starting;
     const token = this.#bearer;
     const url = `${this.#regions.current().replace(/^http/, 'ws')}/v1/live`;
     this.#isSocketAnonymous = !this.isIdentified;

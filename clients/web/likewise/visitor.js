@@ -26,8 +26,9 @@ export class Visitor {
     this.#hooks = hooks;
     // A `user` without a token is an identity of its own.
     this.isEnabled = options.visitors && (options.token !== null || options.user === null);
-    // Each cluster has its own visitor, so that no cluster sees the token of another.
-    this.#storageKey = `likewise.visitor.${nodeUrls(options).sort()[0]}`;
+    // Each cluster has its own visitor, so that no cluster sees the token of another. It survives an added region.
+    const keys = nodeUrls(options).sort().map((url) => `likewise.visitor.${url}`);
+    this.#storageKey = keys.find((key) => readStored(options, key)) ?? keys[0];
     this.#lastToken = this.token;
   }
 

@@ -1,6 +1,6 @@
 // Region selection: requests go to the nearest region that responds, and fail over together with the session.
 
-import { response, AP, networkError, equal, EU, isTap, ok, problem, silence, US, world } from './fakes.js';
+import { response, AP, networkError, equal, EU, isRead, isTap, ok, problem, silence, sockets, US, world } from './fakes.js';
 
 /** Delays the pings of the given regions, in milliseconds. */
 function far(net, clock, times) {
@@ -8,6 +8,29 @@ function far(net, clock, times) {
 }
 
 const three = [['us', US], ['eu', EU], ['ap', AP]].map(([region, url]) => ({ region, http: [url], state: 'up' }));
+
+/** Creates a client with discovery for the regions us and eu, whose ping times the test can change. */
+async function discovering(times) {
+  const { clock, net, again } = world();
+  far(net, clock, times);
+  net.regions = three.slice(0, 2);
+  const client = again({ regions: true, url: [US, EU] });
+  await clock.advance(1_000);
+  return { clock, net, client };
+}
+
+/** Taps once a minute, and returns the regions that received the taps. */
+async function regionsOfTaps({ clock, net, client }, minutes, before = () => {}) {
+  const earlier = net.taps.length;
+  for (let minute = 0; minute < minutes; minute += 1) {
+    before(minute);
+    await tapped(client, clock);
+    await clock.advance(60_000);
+  }
+  return net.taps.slice(earlier).map(({ origin }) => origin);
+}
+
+const isProbe = ({ path }) => path === '/v1/ping' || path === '/v1/regions';
 
 async function tapped(client, clock, post = 'p') {
   client.toggle(post);
@@ -26,6 +49,99 @@ export const tests = {
     await tapped(nearest, clock);
     equal(net.taps.map(({ origin }) => origin), [EU]);
     equal(client.region, US, 'region of a client without discovery');
+  },
+
+  async startsAtOnceWhenAnAddressIsDeadOrSilent() {
+    for (const failure of [networkError, silence, () => problem(502, 'bad-gateway')]) {
+      for (const [down, up] of [[US, EU], [EU, US]]) {
+        const { clock, net, again } = world();
+        const { opened, FakeSocket } = sockets();
+        net.rules.push((request) => (request.origin === down ? failure(request) : undefined));
+        net.counts.p = 7;
+        const client = again({ regions: true, url: [US, EU], sockets: true, WebSocket: FakeSocket });
+        client.watch('p', () => {});
+        client.focus('p');
+        await clock.advance(50);
+        equal(client.state('p').count, 7, 'count');
+        await tapped(client, clock);
+        equal(opened.map(({ url }) => new URL(url).host), [new URL(up).host], 'sockets');
+        await clock.advance(15_000);
+        equal([client.region, client.state('p').pending], [up, false], 'region and pending');
+        equal(net.requests.filter(({ origin }) => origin === down).map(({ path }) => path), ['/v1/regions'], 'requests to the failed region');
+      }
+    }
+  },
+
+  async startsLaterWhenAllAddressesAreDown() {
+    const { clock, net, again } = world();
+    net.dead.add(US).add(EU);
+    const client = again({ regions: true, url: [US, EU] });
+    await tapped(client, clock);
+    net.dead.delete(EU);
+    await clock.advance(5_000);
+    equal([client.region, client.state('p').pending], [EU, false], 'region and pending');
+  },
+
+  async singleAddressIsReadWithoutWaitingForDiscovery() {
+    const { clock, net, again } = world();
+    net.rules.push((request) => (isProbe(request) ? silence(request) : undefined));
+    again({ regions: true }).watch('p', () => {});
+    await clock.advance(50);
+    ok(net.requests.some(isRead), 'the post is read');
+  },
+
+  async silentRegionDoesNotDelayTheRanking() {
+    const { clock, net, again } = world();
+    net.rules.push((request) => (request.origin === AP ? silence(request) : undefined));
+    far(net, clock, { [US]: 90, [EU]: 20 });
+    net.regions = three;
+    const client = again({ regions: true });
+    await clock.advance(500);
+    equal(client.region, EU, 'region');
+  },
+
+  async defaultPortDoesNotMakeAnotherNode() {
+    const { clock, net, again } = world();
+    net.regions = [{ http: [`${US}:80/`] }];
+    again({ regions: true });
+    await clock.advance(1_000);
+    equal(net.requests.map(({ path }) => path), ['/v1/regions']);
+  },
+
+  async movesToARegionThatHasBecomeNearer() {
+    const times = { [US]: 20, [EU]: 90 };
+    const site = await discovering(times);
+    equal(site.client.region, US, 'first region');
+    times[US] = 200;
+    equal(await regionsOfTaps(site, 5), [US, US, US, EU, EU]);
+  },
+
+  async returnsToARegionThatWasDownAtTheStart() {
+    const { clock, net, again } = world();
+    far(net, clock, { [US]: 20, [EU]: 90 });
+    net.dead.add(US);
+    const client = again({ regions: true, url: [US, EU] });
+    await clock.advance(1_000);
+    net.dead.clear();
+    equal(await regionsOfTaps({ clock, net, client }, 4), [EU, EU, EU, US]);
+  },
+
+  async staysDespiteJitterSlowdownsAndRateLimits() {
+    const times = { [US]: 100, [EU]: 100 };
+    const site = await discovering(times);
+    const rounds = [[110, 80], [15, 1], [20, 90], [400, 470], [400, 330]];
+    const regions = await regionsOfTaps(site, 12, (minute) => { [times[US], times[EU]] = rounds[Math.floor(minute / 2) % rounds.length]; });
+    site.net.rules.unshift((request) => (isProbe(request) && request.origin === US ? problem(429, 'rate-limited') : undefined));
+    equal([...new Set([...regions, ...await regionsOfTaps(site, 4)])], [US]);
+  },
+
+  async ranksRarelyAndOnlyWhileInUse() {
+    const site = await discovering({ [US]: 20, [EU]: 90 });
+    const probes = () => site.net.requests.filter(isProbe).length;
+    await site.clock.advance(3_600_000);
+    equal(probes(), 6, 'probes of an idle client');
+    await regionsOfTaps(site, 10);
+    equal(probes(), 6 + 5 * 6, 'probes after ten busy minutes');
   },
 
   async ignoresInvalidRegions() {
@@ -113,6 +229,17 @@ export const tests = {
     await clock.advance(60_000);
     ok(pings() > before, 'a ping detects the recovery before a tap has to');
     equal(client.region, US, 'region');
+  },
+
+  async failedPingsDoNotRestartTheSocket() {
+    const { opened, FakeSocket } = sockets();
+    const { clock, net, client } = world({ url: [US, EU], sockets: true, WebSocket: FakeSocket });
+    net.dead.add(US);
+    await tapped(client, clock);
+    client.focus('p');
+    await clock.advance(9_000);
+    ok(net.requests.some(isProbe), 'us is pinged');
+    equal(opened.length, 1, 'sockets');
   },
 
   async respectsRetryAfterBeforePinging() {

@@ -1,6 +1,6 @@
 // Visitors: an identity that is created on the first tap, shared by all tabs, renewed, replaced and adopted.
 
-import { response, networkError, equal, EU, isRead, isTap, ok, problem, sockets, world } from './fakes.js';
+import { response, networkError, equal, EU, isRead, isTap, ok, problem, sockets, US, world } from './fakes.js';
 
 const { english, noteOf } = await import(new URL('likewise/elements.js', import.meta.resolve('likewise')));
 
@@ -78,6 +78,13 @@ export const tests = {
     again({ url: EU }).watch('p', () => {});
     await clock.advance(100);
     equal(net.requests.filter(({ origin }) => origin === EU).map(bearer), [undefined]);
+  },
+
+  async visitorSurvivesAnAddedRegion() {
+    const { clock, net, again } = await visited();
+    again({ url: [EU, US] }).watch('p', () => {});
+    await clock.advance(100);
+    equal(net.requests.filter(({ origin }) => origin === EU).map(bearer), ['v1']);
   },
 
   async noVisitorIfUserIsSetOrVisitorsAreDisabled() {

@@ -176,6 +176,11 @@ build_packages() {
     BASE=likewise-base:ci IMAGE=likewise:ci packaging/build "$@"
 }
 
+# Builds likewise-host:ci, the machine on which the checks follow the Debian guide.
+build_host_image() {
+    docker/base.sh likewise-host:ci systemd,curl,ca-certificates,sudo,openssh-server,prometheus
+}
+
 # Every script builds or runs the product.
 install_from_apt javac openjdk-17-jdk-headless
 install_from_apt mvn maven

@@ -8,25 +8,27 @@ bucket_host=likes-backups.s3.eu-west-1.amazonaws.com
 
 # blocks PAGE: writes the page's bash blocks before "Next steps" to $scratch/blocks, in order.
 blocks() {
+    rm -rf "$scratch/blocks"
     mkdir "$scratch/blocks"
     awk -v to="$scratch/blocks" '/^## Next steps/ { exit } /^```$/ { file = "" } file { print >file }
         /^```bash$/ { file = sprintf("%s/%02d", to, ++n) }' "$1"
 }
 
-# public_certificate NAME: creates NAME.pem and NAME.key in $scratch/public, as a public authority would.
+# public_certificate NAME [OTHER-NAME]: creates NAME.pem and NAME.key in $scratch/public, as a public authority would.
 public_certificate() {
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj "/CN=$1" \
         -CA "$scratch/public/ca.pem" -CAkey "$scratch/public/ca.key" -addext basicConstraints=CA:false \
-        -addext "subjectAltName=DNS:$1" -keyout "$scratch/public/$1.key" -out "$scratch/public/$1.pem" 2>/dev/null
+        -addext "subjectAltName=DNS:$1${2:+,DNS:$2}" -keyout "$scratch/public/$1.key" -out "$scratch/public/$1.pem" 2>/dev/null
 }
 
-# start_services: Keycloak as login.example, and MinIO as Amazon S3. $scratch/public gets the certificates of these
-# and of the regions, and their authority as ca.pem.
+# start_services: Keycloak as login.example, and MinIO as Amazon S3. $scratch/public gets the certificates of these,
+# of the site and of the regions, and their authority as ca.pem.
 start_services() {
     local public=$scratch/public name
     mkdir -p "$public" "$scratch/minio-tls"
     localhost_certificate "$public/ca"
-    for name in login.example $bucket_host {eu,us}.likes.example; do public_certificate "$name"; done
+    for name in login.example www.example $bucket_host; do public_certificate "$name"; done
+    public_certificate likes.example '*.likes.example'
     ip link set lo up
     ip address add $provider dev lo
     ip address add $storage dev lo
@@ -40,12 +42,7 @@ start_services() {
 
     cp -r "$(dirname "$(readlink -f "$(command -v kc.sh)")")/.." "$scratch/keycloak"
     mkdir -p "$scratch/keycloak/data/import"
-    jq -n '{realm: "shop", enabled: true, accessTokenLifespan: 3600,
-        clients: [{clientId: "web", publicClient: true, directAccessGrantsEnabled: true, protocolMappers: [
-            {name: "audience", protocol: "openid-connect", protocolMapper: "oidc-audience-mapper",
-             config: {"included.custom.audience": "likewise", "access.token.claim": "true"}}]}],
-        users: [("ann", "bob") | {username: ., email: "\(.)@shop.example", enabled: true, firstName: "A", lastName: "B",
-            credentials: [{type: "password", value: "secret"}]}]}' >"$scratch/keycloak/data/import/shop-realm.json"
+    jq -n -f packaging/checks/realm.jq >"$scratch/keycloak/data/import/shop-realm.json"
     JAVA_OPTS_APPEND=-XX:TieredStopAtLevel=1 sh "$scratch/keycloak/bin/kc.sh" start-dev --import-realm \
         --http-host=$provider --https-port=443 --https-certificate-file="$public/login.example.pem" \
         --https-certificate-key-file="$public/login.example.key" >"$scratch/keycloak.log" 2>&1 &

@@ -107,7 +107,8 @@ settings:
   drain-notice: 10s
   # jwt-issuer: https://login.example/realms/shop
   # jwt-audience: likewise
-  # advertise-http: https://eu.likewise.example
+  # The public URL of this region, never one that regions share. Clients cannot discover the region without it.
+  # advertise-http: https://eu.likes.example
   # cors-origins: [https://blog.example]
   # trusted-proxies: [10.0.0.0/8]
 

@@ -103,6 +103,9 @@ class TutorialsTest {
                     copy(source, terminal);
                 }
             }
+            if (markdown.contains("cp -r clients/web/")) {
+                copy("clients/web", terminal);
+            }
             for (Step step : steps) {
                 if (step instanceof Command command) {
                     run(command, terminal);

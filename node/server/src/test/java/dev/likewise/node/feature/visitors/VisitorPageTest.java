@@ -10,6 +10,7 @@ import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.testing.TestCertificate;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Repository;
 import dev.likewise.testkit.Slow;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,6 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class VisitorPageTest {
     private static final Path GUIDE = Repository.ROOT.resolve("docs/tutorials/like-button.md");
+
+    /** The first address on the blog's pages, at which nothing listens. */
+    private static final String DOWN = "https://down.test:" + FreePorts.next();
+
     private static final String POST = "dev-sunrise";
     private static final String PARTS = "document.querySelector('like-button').shadowRoot";
     private static final String[] FLAGS = {
@@ -62,6 +68,13 @@ class VisitorPageTest {
     static void startTheBlog() throws IOException {
         TestCertificate certificate = TestCertificate.make(Algorithm.ecp256).write(TestCertificate.files(keys));
         blog = new PageServer("likewise", certificate.serving());
+        Path client = Repository.ROOT.resolve("clients/web");
+        try (Stream<Path> files = Files.walk(client)) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".js")).toList()) {
+                blog.put("/" + client.relativize(file), Files.readString(file));
+            }
+        }
         Files.writeString(keys.resolve("secret"), TestTokens.SECRET);
     }
 
@@ -73,8 +86,8 @@ class VisitorPageTest {
     @BeforeEach
     void prepare() {
         cluster = new TestCluster(dir);
-        ann.expectError("/favicon.ico");
-        bob.expectError("/favicon.ico");
+        ann.expectError("/favicon.ico|down.test");
+        bob.expectError("/favicon.ico|down.test");
     }
 
     @AfterEach
@@ -109,7 +122,8 @@ class VisitorPageTest {
         Matcher lines =
                 Pattern.compile("```html[^\\n]*\\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(GUIDE));
         assertThat(lines.find()).isTrue();
-        blog.put("/", lines.group(1).replace("http://127.0.0.1:8080", nodeUrl()));
+        String html = lines.group(1).replace("http://127.0.0.1:8081", nodeUrl());
+        blog.put("/", html.replace("http://127.0.0.1:8080", DOWN));
         page = URI.create(blogOrigin() + "/");
     }
 
@@ -136,11 +150,11 @@ class VisitorPageTest {
         blog.put("/account", """
                 <!doctype html>
                 <script type=module>
-                  import { Likewise, defineLikeButton } from '%s/likewise.js';
-                  defineLikeButton(new Likewise({ token: async () => '%s' }));
+                  import { Likewise, defineLikeButton } from '/likewise.js';
+                  defineLikeButton(new Likewise({ url: ['%s', '%s'], token: async () => '%s' }));
                 </script>
                 <like-button post=%s></like-button>
-                """.formatted(nodeUrl(), TestTokens.longLived(account, ""), POST));
+                """.formatted(DOWN, nodeUrl(), TestTokens.longLived(account, ""), POST));
         browser.open(page.resolve("/account"));
         browser.awaitTrue("localStorage.length === 0");
     }

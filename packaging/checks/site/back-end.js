@@ -1,0 +1,49 @@
+// https://www.example: static files, and the three routes that the website guide asks of a back end.
+
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:https';
+
+export const SITE = 'https://www.example';
+const PROVIDER = 'https://login.example/realms/shop/protocol/openid-connect';
+const CLIENT = { client_id: 'web', redirect_uri: `${SITE}/signed-in` };
+
+/** Resolves to an access token from Keycloak. */
+export async function accessToken(grant) {
+  const response = await fetch(`${PROVIDER}/token`, { method: 'POST', body: new URLSearchParams({ ...CLIENT, ...grant }) });
+  if (!response.ok) throw new Error(`Keycloak: ${await response.text()}`);
+  return (await response.json()).access_token;
+}
+
+/** The site's name for a user, such as "Ann Example" for "id-ann". */
+const nameOf = (id) => `${id[3].toUpperCase()}${id.slice(4)} Example`;
+
+/** Starts the server. `pages` maps a path to a function from the user's token, if any, to HTML. */
+export async function startSite(scratch, pages) {
+  const tokens = new Map(); // by cookie
+  const routes = {
+    '/login': (query) => [302, { Location: `${PROVIDER}/auth?${new URLSearchParams({ ...CLIENT, response_type: 'code', state: query.get('next') })}` }],
+    '/signed-in': async (query) => {
+      const cookie = `session=${randomUUID()}`;
+      tokens.set(cookie, await accessToken({ grant_type: 'authorization_code', code: query.get('code') }));
+      return [302, { Location: query.get('state'), 'Set-Cookie': `${cookie}; Secure; HttpOnly` }];
+    },
+    '/likewise-token': (_, token) => [token ? 200 : 401, {}, token],
+    '/profiles': (query) => [200, {}, JSON.stringify(Object.fromEntries(query.getAll('id').map((id) => [id, { name: nameOf(id) }])))],
+    '/favicon.ico': () => [204],
+  };
+  const respond = async ({ pathname, searchParams }, token) => {
+    if (routes[pathname]) return routes[pathname](searchParams, token);
+    if (pages[pathname]) return [200, { 'Content-Type': 'text/html' }, await pages[pathname](token)];
+    return readFile(`${scratch}/site${pathname}`).then((file) => [200, { 'Content-Type': 'text/javascript' }, file], () => [404]);
+  };
+  const [cert, key] = ['pem', 'key'].map((type) => readFileSync(`${scratch}/public/www.example.${type}`));
+  const server = createServer({ cert, key }, async (request, response) => {
+    const [status, headers, body] = await respond(new URL(request.url, SITE), tokens.get(request.headers.cookie));
+    response.writeHead(status, headers).end(body);
+  });
+  await once(server.listen(443, 'www.example'), 'listening');
+  return server;
+}

@@ -1,0 +1,85 @@
+// Uses the page of the website guide as people do, against the two regions of the deployment guide.
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { SITE, startSite } from './back-end.js';
+import { api, codeOf, eventually, launch, newPage, OUTAGES, REGIONS, signIn } from './fixtures.js';
+
+const PAGE = codeOf('web.md', 'html');
+/** Less than the client's request timeout, so a page that waits for a silent region fails. */
+const PROMPT_MS = 8_000;
+
+const pages = { '/': () => PAGE };
+let site;
+let browser;
+
+before(async () => {
+  site = await startSite(process.env.SCRATCH, pages);
+  browser = await launch();
+});
+
+after(async () => {
+  await browser.close();
+  site.close();
+});
+
+const likeButton = (page, count, pressed) => page.locator('like-button').getByRole('button', { name: `, ${count} `, pressed });
+
+/** The comments that people have written under the guide's post, each with a like. */
+const written = [];
+
+async function likeAndComment(t, user) {
+  const { page, problems } = await newPage(t, browser, await signIn(browser, user));
+  const comments = page.locator('comment-list');
+  const text = `${user} was here`;
+  const start = Date.now();
+  await page.goto(SITE);
+  await likeButton(page, written.length, false).waitFor();
+  for (const earlier of written) await comments.getByText(earlier).waitFor();
+  const shownMs = Date.now() - start;
+
+  const liked = page.waitForResponse((response) => response.url().endsWith('/post-7/likes') && response.status() === 201);
+  await likeButton(page, written.length, false).click();
+  await liked;
+  written.push(text);
+  await comments.getByRole('textbox').fill(text);
+  await comments.getByRole('textbox').press('Control+Enter');
+  await comments.getByRole('listitem').filter({ hasText: text }).getByText(`${user} Example`).waitFor();
+  await likeButton(page, written.length, true).waitFor();
+  const doneMs = Date.now() - start;
+
+  t.diagnostic(`counts and comments after ${shownMs} ms, liked and commented after ${doneMs} ms`);
+  assert.ok(doneMs < PROMPT_MS, `${doneMs} ms`);
+  return problems;
+}
+
+async function assertExactEverywhere() {
+  for (const region of REGIONS) {
+    await eventually(async () => {
+      const { count } = await api(region, 'GET', '/v1/posts/post-7/likes');
+      const page = await api(region, 'GET', '/v1/posts/post-7/comments?sort=old');
+      assert.deepEqual([count, page.count, page.comments.map(({ text }) => text)], [written.length, written.length, written]);
+    });
+  }
+}
+
+test('a person signs in, likes and comments', async (t) => {
+  assert.deepEqual(await likeAndComment(t, 'ann'), []);
+  await assertExactEverywhere();
+});
+
+for (const [kind, outage] of Object.entries(OUTAGES)) {
+  for (const region of REGIONS) {
+    test(`a new page load likes and comments while ${region} is ${kind}`, async (t) => {
+      await outage.begin(region);
+      try {
+        await assert.rejects(api(region, 'GET', '/v1/ping', { timeoutMs: 2_000 }), outage.error);
+        const problems = await likeAndComment(t, `user${written.length}`);
+        assert.deepEqual(problems.filter((problem) => !problem.endsWith(`https://${region}.likes.example/v1/regions`)), []);
+      } finally {
+        await outage.end(region);
+      }
+      await assertExactEverywhere();
+    });
+  }
+}

@@ -23,7 +23,7 @@ after(async () => {
   site.close();
 });
 
-const likeButton = (page, count, pressed) => page.locator('like-button').getByRole('button', { name: `, ${count} `, pressed });
+const likeButton = (page, count, pressed) => page.getByRole('group', { name: 'Reactions' }).getByRole('button', { name: new RegExp(`, ${count}\\b`), pressed });
 
 /** The comments that people have written under the guide's post, each with a like. */
 const written = [];
@@ -39,8 +39,7 @@ async function likeAndComment(t, user) {
   const shownMs = Date.now() - start;
 
   const liked = page.waitForResponse((response) => response.url().endsWith('/post-7/likes') && response.status() === 201);
-  await likeButton(page, written.length, false).click();
-  await liked;
+  await Promise.all([liked, likeButton(page, written.length, false).click()]);
   written.push(text);
   await comments.getByRole('textbox').fill(text);
   await comments.getByRole('textbox').press('Control+Enter');
@@ -78,8 +77,39 @@ for (const [kind, outage] of Object.entries(OUTAGES)) {
         assert.deepEqual(problems.filter((problem) => !problem.endsWith(`https://${region}.likes.example/v1/regions`)), []);
       } finally {
         await outage.end(region);
+        await eventually(() => api(region, 'GET', '/v1/ping'));
       }
       await assertExactEverywhere();
     });
   }
 }
+
+test('a feed of 50 posts scrolls from top to bottom without an error', async (t) => {
+  const posts = Array.from({ length: 50 }, (_, i) => `feed-${i}`);
+  for (const [i, post] of posts.entries()) {
+    const [region, user] = [REGIONS[i % 2], `user${i % 10}`];
+    await api(region, 'POST', `/v1/posts/${post}/likes`, { user });
+    await api(region, 'POST', `/v1/posts/${post}/comments`, { user, body: { text: `On ${post}` } });
+  }
+  pages['/feed'] = () => PAGE.replace(/<like-button.*<\/comment-list>/s, (elements) => posts
+    .map((post) => `<article style="min-height: 300px">${elements.replaceAll('post-7', post)}</article>`).join(''));
+  const { page, problems } = await newPage(t, browser, await signIn(browser, 'bob'));
+  const statuses = [];
+  page.on('response', (response) => response.url().includes('/v1/') && statuses.push(response.status()));
+
+  await page.goto(`${SITE}/feed`);
+  // First as fast as a person can scroll, and then slowly enough to read every post.
+  while (await page.evaluate(() => scrollY + innerHeight < document.documentElement.scrollHeight - 1)) {
+    await page.mouse.wheel(0, 300);
+    await page.waitForTimeout(50);
+  }
+  for (const [i, post] of posts.entries()) {
+    const article = page.locator('article').nth(i);
+    await article.evaluate((element) => element.scrollIntoView());
+    await likeButton(article, 1, false).waitFor();
+    await article.getByText(`On ${post}`).waitFor();
+  }
+
+  t.diagnostic(`${statuses.length} requests`);
+  assert.deepEqual([statuses.filter((status) => status >= 400), problems], [[], []]);
+});

@@ -92,7 +92,7 @@ class FeedPageTest {
                         node,
                         TestTokens.longLived(reader, ""),
                         TestTokens.longLived("back-end", "users:act posts:write"),
- TestTokens.longLived("moderator", "moderate"),
+                        TestTokens.longLived("moderator", "moderate"),
                         content));
     }
 

@@ -203,6 +203,8 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       // The element's own content stays until the reactions replace it.
       button.hidden = has('reactions');
       slot.hidden = !button.hidden;
+      const internals = client[Symbol.for('likewise.internals')];
+      if (button.hidden) internals.addExtra(post, 'reactions');
       // A hidden count shows likers without the attribute, on pages that do not expect to see ids.
       const nameOf = (user) => knownName(user) ?? (likers && !current.likers.some((other) => knownName(other.user)) ? user : null);
       const show = (state) => {
@@ -227,7 +229,7 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
           if (current) show(current);
         });
       }
-      const { profiles, signIn } = client[Symbol.for('likewise.internals')].options();
+      const { profiles, signIn } = internals.options();
       if (profiles || signIn) {
         stops.push(attach(import('./accounts.js'), element, post, client, options, (...given) => {
           [knownName, writeNames] = given;

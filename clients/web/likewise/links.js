@@ -25,10 +25,15 @@ function trim(candidate) {
 /** Returns a link, or the text itself if it is not a valid URL or has a user name, as in https://bank.example@evil.example. */
 function linkOf(text) {
   const [, authority, rest] = /^[^/]*\/*([^/?#]*)(.*)/.exec(text);
-  if (authority.includes('@') || !URL.canParse(text)) return text;
+  let url;
+  try {
+    url = new URL(text);
+  } catch {
+    return text;
+  }
   // The origin is in ASCII, which exposes look-alike letters as xn--. Punctuation would suggest that it ends earlier.
-  const { href, origin, hostname } = new URL(text);
-  if (!/^([\w.-]+|\[.*])$/.test(hostname)) return text;
+  const { href, origin, hostname } = url;
+  if (authority.includes('@') || !/^([\w.-]+|\[.*])$/.test(hostname)) return text;
   return h('a', { part: 'link', href, rel: 'nofollow ugc noopener noreferrer', target: '_blank', dir: 'ltr' }, origin + rest);
 }
 

@@ -16,7 +16,7 @@ async function reacting(entry = {}, options = {}) {
   const element = placed(defineLikeButton, made.client, { post: 'p1', reactions: '' });
   const all = (selector) => [...element.shadowRoot.querySelectorAll(selector)];
   const shown = () => all('[part~=reaction]').map((chip) => chip.textContent + (chip.ariaPressed === 'true' ? '*' : '')).join(' ');
-  await eventually(made.clock, () => all('[part=reactions]')[0] && made.net.requests.some(({ search }) => search.includes('reactions')));
+  await eventually(made.clock, () => all('[part=reactions]')[0] && made.net.requests.some(isRead));
   const pick = (name) => {
     all('[part=choose]')[0].click();
     all('[part=menu] button').find((item) => item.textContent === name).click();
@@ -32,6 +32,12 @@ export const tests = {
     equal(net.requests.map(({ path, search }) => path + search), ['/v1/likes:lookup']);
     const onDemand = /\/likewise\/(accounts|comments?|compose|likers|reactions|shared|theme|work)\.js/;
     equal(performance.getEntriesByType('resource').filter(({ name }) => onDemand.test(name)), []);
+  },
+
+  async 'the first read has the reactions, so that no wrong count appears'() {
+    const { clock, net } = await reacting();
+    await clock.advance(1_000);
+    equal(net.requests.filter(isRead).map(({ search }) => search), ['?with=reactions']);
   },
 
   async 'the content of the element stays until the reactions replace it, and no heart appears in between'() {

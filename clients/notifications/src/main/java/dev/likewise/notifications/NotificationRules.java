@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -156,6 +157,21 @@ public final class NotificationRules {
         }
     }
 
+    /**
+     * Handles a change of a user's ban. While it is in effect, none of the user's activities notifies, even one that was
+     * written before it, or in a region that it had not reached.
+     *
+     * @param value the ban as in the change feed, or empty if it was lifted
+     */
+    public void banChanged(String user, Optional<String> value) {
+        Row.Ban ban = rows.ban(user);
+        if (value.isPresent()) {
+            ban.dueMillis = Rows.endOfBan(value.get());
+        } else {
+            rows.delete(ban);
+        }
+    }
+
     private void reportIf(boolean isVisible, Outcome outcome) {
         if (isVisible) {
             outcomes.accept(outcome);
@@ -200,6 +216,8 @@ public final class NotificationRules {
             announce(milestone);
         } else if (row instanceof Recipient recipient) {
             expire(recipient);
+        } else if (row instanceof Row.Ban) {
+            rows.delete(row);
         }
     }
 
@@ -366,7 +384,7 @@ public final class NotificationRules {
         message.dueMillis = message.closeAtMillis;
     }
 
-    /** Leaves out the activities that a block or an opt-out has excluded since they joined the message. */
+    /** Leaves out the activities that a block, a ban or an opt-out has excluded since they joined the message. */
     private Notification nextRevision(Message message) {
         Map<MessageType, Long> counts = new TreeMap<>(message.counts);
         Map<MessageType, Long> unsent = new TreeMap<>(message.unsent);
@@ -449,9 +467,10 @@ public final class NotificationRules {
         return source() + "-" + Long.toString(rows.notifierState().nextNumber(now), Character.MAX_RADIX);
     }
 
-    /** A user whom a post's author has blocked is hidden from everybody under that post (ADR 0053). */
+    /** A banned user is hidden from everybody, and one whom a post's author has blocked from everybody under it (ADR 0053). */
     private boolean isHidden(String actor, String recipient, String postAuthor) {
-        return isListed(Relation.BLOCKS, recipient, actor)
+        return rows.isBanned(actor, now)
+                || isListed(Relation.BLOCKS, recipient, actor)
                 || isListed(Relation.RESTRICTS, recipient, actor)
                 || (!postAuthor.isEmpty()
                         && !postAuthor.equals(recipient)

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * What the {@link NotificationRules} read and write, on one thread. Writes must be visible immediately, and be committed
- * atomically with the resulting notifications. The rules' keys begin with one of the letters {@code lmorst}.
+ * atomically with the resulting notifications. The rules' keys begin with one of the letters {@code lmorstx}.
  */
 public interface NotificationStore {
     /** Returns a value, or {@code null} if there is none. */

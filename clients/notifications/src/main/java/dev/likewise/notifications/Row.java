@@ -105,6 +105,9 @@ abstract sealed class Row {
         long passed;
     }
 
+    /** A user's ban. It is due when it ends. */
+    static final class Ban extends Row {}
+
     /** The single row with the notifier's own state. */
     static final class NotifierState extends Row {
 

@@ -12,6 +12,8 @@ import dev.likewise.notifications.Row.Tracked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -32,6 +34,7 @@ final class Rows {
     private static final char MESSAGE = 'm';
     private static final char RECIPIENT = 'r';
     private static final char MILESTONE = 's';
+    private static final char BAN = 'x';
     private static final char OWN = 'o';
     private static final byte TIMER = 't';
 
@@ -108,6 +111,27 @@ final class Rows {
         Milestone milestone = (Milestone) row(MILESTONE + post);
         milestone.post = post;
         return milestone;
+    }
+
+    Row.Ban ban(String user) {
+        return (Row.Ban) row(BAN + user);
+    }
+
+    boolean isBanned(String user, long nowMillis) {
+        Row ban = slot(BAN + user).row;
+        return ban != null && (ban.dueMillis == Row.NEVER || nowMillis < ban.dueMillis);
+    }
+
+    /** Returns the due time for the value of a ban in the change feed. A malformed one lasts until it is lifted. */
+    static long endOfBan(String value) {
+        try {
+            String until = JSON.readTree(value).path("until").asText();
+            return until.isEmpty()
+                    ? Row.NEVER
+                    : Math.max(1, Instant.parse(until).toEpochMilli());
+        } catch (IOException | DateTimeException malformed) {
+            return Row.NEVER;
+        }
     }
 
     /** Returns the rows of an activity's register, for all recipients. */
@@ -232,6 +256,7 @@ final class Rows {
             case MESSAGE -> new Message();
             case RECIPIENT -> new Recipient();
             case MILESTONE -> new Milestone();
+            case BAN -> new Row.Ban();
             case OWN -> new NotifierState();
             default -> throw new IllegalStateException("no row begins with " + key.charAt(0));
         };

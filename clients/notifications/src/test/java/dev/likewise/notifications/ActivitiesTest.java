@@ -310,6 +310,29 @@ class ActivitiesTest {
     }
 
     @Test
+    void banSilencesEveryActivityOfItsUserUntilItEnds() {
+        comment("before", "tom").add();
+        stage.ban("tom", "{}");
+        stage.ban("rita", "{\"until\":\"" + stage.now().plus(ofMinutes(30)) + "\"}");
+        for (String user : List.of("tom", "rita")) {
+            reply("r-" + user, user, "cy", "").add();
+            likeComment(user, "cy", 1);
+            follow(user);
+        }
+        stage.pass(ofHours(1));
+        assertThat(stage.received).isEmpty();
+
+        comment("ended", "rita").add();
+        comment("still", "tom").add();
+        stage.pass(ofHours(1));
+        stage.ban("tom", null);
+        stage.like("p2", "tom", "ann");
+        stage.pass(ofHours(1));
+
+        assertThat(stage.texts()).containsExactly("rita commented on your post", "tom liked your post");
+    }
+
+    @Test
     void blockSilencesCommentsThatAwaitTheNextRevision() {
         for (int comment = 0; comment < 20; comment++) {
             comment("c" + comment, "tom").add();

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -95,6 +96,11 @@ final class RulesFixture implements NotificationStore {
 
     void set(RegisterKey setting, boolean isSet) {
         write(setting, isSet ? 1 : 0, "", now);
+    }
+
+    /** @param value {@code null} lifts the ban */
+    void ban(String user, String value) {
+        pending.add(rules -> rules.banChanged(user, Optional.ofNullable(value)));
     }
 
     void switchOff(String lines) throws IOException {

@@ -141,12 +141,14 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         view.close();
     }
 
-    /** Keeps the activities and the settings that the rules look up. */
+    /** Keeps the activities and the settings and bans that the rules need. */
     private static List<FeedLine> relevant(List<FeedLine> changes) {
         return changes.stream()
                 .filter(line -> {
                     Relation relation = line.change().key().subject().relation();
-                    return Activity.covers(relation) || NotificationRules.SETTINGS.contains(relation);
+                    return Activity.covers(relation)
+                            || NotificationRules.SETTINGS.contains(relation)
+                            || relation == Relation.BAN;
                 })
                 .toList();
     }
@@ -189,6 +191,11 @@ final class Notifier implements FeedConsumer, AutoCloseable {
                     delta.count() - delta.delta(),
                     delta.count(),
                     change.key().isBase() ? 0 : change.since().millis());
+        }
+        if (change.key().subject().relation() == Relation.BAN) {
+            rules.banChanged(
+                    change.key().subject().id(),
+                    change.present() ? Optional.of(change.content().value()) : Optional.empty());
         }
         Activity.between(delta.before(), change).forEach(rules::apply);
     }

@@ -2,6 +2,8 @@ package dev.likewise.kafka.streams;
 
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.kafka.Register;
 import dev.likewise.kafka.Topic;
 import dev.likewise.kafka.streams.Emitted.ActivityChanged;
 import dev.likewise.kafka.streams.Emitted.CountChanged;
@@ -15,6 +17,8 @@ import dev.likewise.notifications.OptOuts;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serdes;
@@ -25,7 +29,7 @@ import org.apache.kafka.streams.state.StoreBuilder;
 import org.apache.kafka.streams.state.Stores;
 
 /**
- * Keeps each author's total, and runs the {@link NotificationRules}. It tracks blocks and milestones even while
+ * Keeps each author's total, and runs the {@link NotificationRules}. It tracks blocks, bans and milestones even while
  * notifications are disabled, so that they can be enabled later.
  */
 final class AuthorStage extends Stage<ForAuthor> {
@@ -82,7 +86,18 @@ final class AuthorStage extends Stage<ForAuthor> {
         } else if (input.value() instanceof ActivityChanged change) {
             run(rules -> rules.apply(change.activity()));
         } else if (input.value() instanceof RegisterChanged change) {
-            store.set(change.register().key(), change.register().weight() > 0);
+            registerChanged(change.register());
+        }
+    }
+
+    private void registerChanged(Register register) {
+        boolean isPresent = register.weight() > 0;
+        if (register.relation() == Relation.BAN.id()) {
+            run(rules -> rules.banChanged(
+                    register.subject(),
+                    isPresent ? Optional.of(Objects.toString(register.value(), "")) : Optional.empty()));
+        } else {
+            store.set(register.key(), isPresent);
         }
     }
 

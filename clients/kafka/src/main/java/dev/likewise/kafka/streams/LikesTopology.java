@@ -97,11 +97,12 @@ final class LikesTopology {
                         .withStreamPartitioner((topic, key, value, count) -> partitions(value, count)));
     }
 
-    /** {@link Loaded} goes to all partitions. So does a block, which applies to every recipient under some posts. */
+    /** {@link Loaded} goes to all partitions. So do blocks and bans, which concern any recipient. */
     private static Optional<Set<Integer>> partitions(Object value, int count) {
         return value instanceof Loaded
                         || (value instanceof RegisterChanged change
-                                && change.register().relation() == Relation.BLOCKS.id())
+                                && (change.register().relation() == Relation.BLOCKS.id()
+                                        || change.register().relation() == Relation.BAN.id()))
                 ? Optional.of(IntStream.range(0, count).boxed().collect(Collectors.toSet()))
                 : Optional.empty();
     }

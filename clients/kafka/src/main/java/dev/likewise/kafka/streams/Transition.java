@@ -44,7 +44,7 @@ record Transition(Register before, Register after, String cause) {
         boolean isToggled = before.weight() != after.weight();
         if (relation == Relation.AUTHOR || relation == Relation.HIDES_COUNT) {
             out.accept(subject, new PostSetting(after));
-        } else if (NotificationRules.SETTINGS.contains(relation)) {
+        } else if (NotificationRules.SETTINGS.contains(relation) || relation == Relation.BAN) {
             out.accept(subject, new RegisterChanged(after));
         } else if (relation.holdsComments()) {
             publish(key, "comment", Topic.COMMENT_STATE, Topic.COMMENT_EVENTS, eventId, out);

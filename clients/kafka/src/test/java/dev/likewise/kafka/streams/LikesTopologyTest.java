@@ -430,6 +430,21 @@ class LikesTopologyTest {
                         "writer bob and ann liked your post", "writer Your post has reached 4 likes");
     }
 
+    @Test
+    void notificationsOmitBannedUsers() {
+        send(
+                FeedRecord.Type.CHANGED,
+                register(Relation.AUTHOR, "p", "writer", 1, 0),
+                register(Relation.BAN, "troll", Relation.FLAG, 1, 0),
+                like("p", "troll", 0),
+                like("p", "ann", 0));
+        IntStream.range(0, 3).forEach(round -> settle());
+
+        assertThat(readers.fields(Topic.NOTIFICATIONS, "text"))
+                .contains("ann liked your post")
+                .noneMatch(text -> text.contains("troll"));
+    }
+
     /** Returns the lines of a dump, each as its subject and element. */
     private List<String> dump(Path file) throws Exception {
         changelog.addAll(driver.createOutputTopic(

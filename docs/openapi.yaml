@@ -55,8 +55,6 @@ tags:
     description: The cell map and cell splits.
   - name: "Admin: data"
     description: Backups, imports, erasure and audits.
-  - name: "Admin: moderation"
-    description: The same moderation on the admin port, for the role `moderator`.
   - name: "Admin: fault injection"
     description: >-
       Network, clock and disk faults for testing. Available only under `likewise dev` or with the setting `chaos`.
@@ -196,7 +194,7 @@ paths:
       tags: [Likes]
       summary: List the users who like a post
       description: >-
-        Sorted by user id. Users whom the caller or the post's author has blocked are omitted, except for the caller.
+        Newest first, up to 5,000 likes; a longer list is sorted by user id. Users whom the caller or the post's author has blocked are omitted, except for the caller.
         The setting `likers-visibility` determines who may see the list: everyone, users with an
         account, or tokens with the scope `likers:read`. Visitors are never listed and do not count as users with an
         account. If the count is hidden from the caller, only three early likers or none are returned, regardless of
@@ -1414,8 +1412,8 @@ paths:
       tags: [Relations]
       summary: List the users of a target, for example its followers
       description: >-
-        Sorted by user id, and without visitors. A public list follows the setting `likers-visibility`, and a private
-        one requires the scope `relations:read`.
+        Newest first, up to 5,000 users; a longer list is sorted by user id. Visitors are omitted. A public list follows
+        the setting `likers-visibility`, and a private one requires the scope `relations:read`.
       parameters:
         - $ref: "#/components/parameters/relation"
         - $ref: "#/components/parameters/target"
@@ -1616,7 +1614,9 @@ paths:
             default: top
         - name: follows
           in: query
-          description: Users whom the viewer follows. Their comments rank higher on the first page of `top`.
+          description: >-
+            Users whom the viewer follows, instead of those in the relation `follows`. Their comments rank higher on the
+            first page of `top`.
           style: form
           explode: false
           schema:
@@ -1993,6 +1993,11 @@ paths:
         Requires the scope `moderate`.
       parameters:
         - $ref: "#/components/parameters/commentAuthor"
+        - name: text_key
+          in: query
+          description: Lists only the comments with this `text_key`, newest first. It cannot be combined with `author`.
+          schema:
+            $ref: "#/components/schemas/Id"
         - $ref: "#/components/parameters/commentsLimit"
         - $ref: "#/components/parameters/cursor"
       responses:
@@ -2037,10 +2042,10 @@ paths:
       operationId: ban
       x-feature: comments
       tags: [Moderation]
-      summary: Ban a user from the comments of all posts
+      summary: Ban a user
       description: >-
-        The user can no longer write, edit, like, report or appeal comments. Existing comments keep their status. The
-        request replaces any earlier ban of the user. Requires the scope `moderate`.
+        The user can no longer like, follow, comment or write anything else that others can see, and causes no
+        notifications. Earlier writes remain, and the user can remove them. The request replaces any earlier ban of the user. Requires the scope `moderate`.
       requestBody:
         required: false
         content:
@@ -2096,6 +2101,39 @@ paths:
           $ref: "#/components/responses/Forbidden"
         "404":
           $ref: "#/components/responses/NoComment"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/moderation/comments/{id}/status:
+    put:
+      operationId: moderateComment
+      x-feature: comments
+      tags: [Moderation]
+      summary: Set the status of any comment
+      description: >-
+        Like `PUT /v1/posts/{post}/comments/{id}/status`, but safe for every post id behind any proxy. Requires the scope
+        `moderate`.
+      parameters:
+        - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/postQuery"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Verdict"
+      responses:
+        "200":
+          $ref: "#/components/responses/Comment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "409":
+          $ref: "#/components/responses/Conflict"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -2942,191 +2980,6 @@ paths:
                 $ref: "#/components/schemas/EffectiveSettings"
         "403":
           $ref: "#/components/responses/Problem"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/admin/comments/queue:
-    get:
-      operationId: adminQueue
-      x-feature: comments
-      tags: ["Admin: moderation"]
-      security:
-        - {}
-        - adminToken: [moderator]
-      summary: List the comments that await moderation
-      description: Equivalent to `GET /v1/moderation/queue`.
-      parameters:
-        - $ref: "#/components/parameters/commentsLimit"
-        - $ref: "#/components/parameters/cursor"
-      responses:
-        "200":
-          $ref: "#/components/responses/Queue"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/admin/comments:
-    get:
-      operationId: adminRecentComments
-      x-feature: comments
-      tags: ["Admin: moderation"]
-      security:
-        - {}
-        - adminToken: [moderator]
-      summary: List the recent comments under all posts
-      description: Equivalent to `GET /v1/moderation/comments`.
-      parameters:
-        - $ref: "#/components/parameters/commentAuthor"
-        - $ref: "#/components/parameters/commentsLimit"
-        - $ref: "#/components/parameters/cursor"
-      responses:
-        "200":
-          $ref: "#/components/responses/Reviews"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-
-  /v1/admin/bans:
-    get:
-      operationId: adminBans
-      x-feature: comments
-      tags: ["Admin: moderation"]
-      security:
-        - {}
-        - adminToken: [moderator]
-      summary: List the bans that are in effect
-      description: Equivalent to `GET /v1/moderation/bans`.
-      parameters:
-        - $ref: "#/components/parameters/commentsLimit"
-        - $ref: "#/components/parameters/cursor"
-      responses:
-        "200":
-          $ref: "#/components/responses/Bans"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-
-  /v1/admin/bans/{account}:
-    parameters:
-      - $ref: "#/components/parameters/account"
-    put:
-      operationId: adminBan
-      x-feature: comments
-      tags: ["Admin: moderation"]
-      security:
-        - {}
-        - adminToken: [moderator]
-      summary: Ban a user from the comments of all posts
-      description: Equivalent to `PUT /v1/moderation/bans/{account}`.
-      requestBody:
-        required: false
-        content:
-          application/json:
-            schema:
-              $ref: "#/components/schemas/NewBan"
-      responses:
-        "200":
-          $ref: "#/components/responses/Ban"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-    delete:
-      operationId: adminLiftBan
-      x-feature: comments
-      tags: ["Admin: moderation"]
-      security:
-        - {}
-        - adminToken: [moderator]
-      summary: Lift a ban
-      description: Equivalent to `DELETE /v1/moderation/bans/{account}`.
-      responses:
-        "204":
-          description: The change is durable.
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-
-  /v1/admin/comments/{id}:
-    get:
-      operationId: adminReviewComment
-      x-feature: comments
-      tags: ["Admin: moderation"]
-      security:
-        - {}
-        - adminToken: [moderator]
-      summary: Get any comment with its reports
-      description: Equivalent to `GET /v1/moderation/comments/{id}`.
-      parameters:
-        - $ref: "#/components/parameters/commentId"
-        - $ref: "#/components/parameters/postQuery"
-      responses:
-        "200":
-          $ref: "#/components/responses/Review"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "404":
-          $ref: "#/components/responses/NoComment"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/admin/comments/{id}/status:
-    put:
-      operationId: adminPutCommentStatus
-      x-feature: comments
-      tags: ["Admin: moderation"]
-      security:
-        - {}
-        - adminToken: [moderator]
-      summary: Set the status of any comment
-      description: The response is 409 if the comment is deleted or no longer has the given `version`.
-      parameters:
-        - $ref: "#/components/parameters/commentId"
-        - $ref: "#/components/parameters/postQuery"
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema:
-              $ref: "#/components/schemas/Verdict"
-      responses:
-        "200":
-          $ref: "#/components/responses/Comment"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "404":
-          $ref: "#/components/responses/NoComment"
-        "409":
-          $ref: "#/components/responses/Conflict"
-        "503":
-          $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
   /v1/admin/retire:
@@ -4339,8 +4192,8 @@ components:
             $ref: "#/components/schemas/Problem"
     Filtered:
       description: >-
-        Only with `filter-taps`: `rejected-by-filter`, or `held-by-filter` if the site may add the like later. For a
-        like of a comment also `banned`. Nothing was written.
+        `banned` if a moderator has banned the user. Only with `filter-taps`: `rejected-by-filter`, or `held-by-filter`
+        if the site may add the like later. Nothing was written.
       content:
         application/problem+json:
           schema:
@@ -5071,6 +4924,8 @@ components:
         hidden:
           description: Present and true if the author of the post hides its counts. The list is then empty.
           type: boolean
+        sorted_by_id:
+          $ref: "#/components/schemas/SortedById"
     Target:
       type: object
       required: [target, at]
@@ -5129,7 +4984,9 @@ components:
       type: string
       enum: [visible, pending, filtered, restricted, deleted, blocked]
     CommentCount:
-      description: The number of visible top-level comments; in a page of replies, the number of visible replies.
+      description: >-
+        The number of visible comments and replies under the post; in a page of replies, the number of visible replies
+        in the thread.
       type: integer
       format: int64
       minimum: 0
@@ -5179,9 +5036,24 @@ components:
           description: Present while an appeal is pending, and empty if it has no reason; only for moderators.
           type: string
         author_banned:
-          description: Present and true if the comment's author is banned; only for moderators.
+          description: Only for moderators, and absent while the cell of the comment's author is unavailable.
           type: boolean
-          not: {const: false}
+        post_author:
+          description: Only for moderators, and absent if the post has no author.
+          type: string
+        answers:
+          $ref: "#/components/schemas/AnsweredComment"
+        held_for:
+          description: >-
+            Why a node has kept the comment from being shown; only for moderators. `filter_unavailable` means that the
+            site's filter service gave no verdict in time.
+          type: string
+          enum: [repeated_text, filter, filter_unavailable, hidden_word]
+        text_key:
+          description: >-
+            An opaque key that all copies of the text share, regardless of case, look-alikes, digits, punctuation and
+            emoji; only for moderators.
+          type: string
         likes:
           description: Absent for a user who hides all counts.
           type: integer
@@ -5218,6 +5090,20 @@ components:
           maxItems: 10
           items:
             type: string
+    AnsweredComment:
+      description: The comment or reply that this reply responds to, whatever its status; only for moderators.
+      type: object
+      required: [id, status]
+      properties:
+        id:
+          $ref: "#/components/schemas/CommentId"
+        author:
+          description: Absent if that comment is deleted, as is `text`.
+          type: string
+        text:
+          $ref: "#/components/schemas/CommentText"
+        status:
+          $ref: "#/components/schemas/CommentStatus"
     BestComments:
       description: The two highest-ranked visible comments, pinned ones first.
       type: array
@@ -5226,10 +5112,15 @@ components:
         $ref: "#/components/schemas/Comment"
     CommentsPage:
       type: object
-      required: [post, count, comments, next_cursor, as_of, behind]
+      required: [post, settings, count, comments, next_cursor, as_of, behind]
       properties:
         post:
           type: string
+        post_author:
+          description: Absent if the post has no author.
+          type: string
+        settings:
+          $ref: "#/components/schemas/CommentSettings"
         count:
           $ref: "#/components/schemas/CommentCount"
         comments:
@@ -5424,6 +5315,16 @@ components:
           type: string
         hide_counts:
           type: boolean
+        ban:
+          $ref: "#/components/schemas/OwnBan"
+    OwnBan:
+      description: Present in the response to a GET while a moderator's ban of the user is in effect.
+      type: object
+      properties:
+        until:
+          description: When the ban ends. Absent if it lasts until it is lifted.
+          type: string
+          format: date-time
     NextCursor:
       description: >-
         An opaque cursor for the next page, or null at the end. It is valid for the same list at any node of the
@@ -6172,6 +6073,12 @@ components:
             $ref: "#/components/schemas/Liker"
         next_cursor:
           $ref: "#/components/schemas/NextCursor"
+        sorted_by_id:
+          $ref: "#/components/schemas/SortedById"
+    SortedById:
+      description: Present and true if the list is too long to be sorted newest first.
+      type: boolean
+      not: {const: false}
     LikeState:
       type: object
       required: [post, user, present, version, credits]

@@ -25,9 +25,19 @@ import java.util.UUID;
  * @param editedMillis the time of the last edit, in milliseconds since the Unix epoch; 0 if never edited
  * @param locked whether a moderator has restricted or filtered the comment, so that it awaits neither the post's author
  *     nor a verdict
+ * @param heldFor why the comment is pending; {@link HoldReason#NONE} for every other status
+ * @param textKey an id that all copies of the text share, or empty. The writer computes it, because that needs Unicode
+ *     tables, in which the versions of Java differ.
  */
 public record Comment(
-        CommentStatus status, String author, String text, String replyTo, long editedMillis, boolean locked) {
+        CommentStatus status,
+        String author,
+        String text,
+        String replyTo,
+        long editedMillis,
+        boolean locked,
+        HoldReason heldFor,
+        String textKey) {
     /** The maximum length of the text, in bytes of UTF-8. */
     public static final int TEXT_BYTES_MAX = 10_000;
 
@@ -37,8 +47,33 @@ public record Comment(
     private static final long ADDED = 1;
     private static final long EDITED = 2;
 
-    /** A bit in the flags that end the body. The flags are omitted if none is set. */
+    /** The lowest bit of the flags in the body. The next three hold the {@link HoldReason}. */
     private static final long LOCKED = 1;
+
+    /** Why a node has held a comment for review. The order of the constants is part of the disk and wire formats. */
+    public enum HoldReason {
+        /** The comment is not pending, or a moderator or an import has made it so. */
+        NONE,
+        /** Too many copies of its text were written within a short time. */
+        REPEATED_TEXT,
+        /** The site's filter service has held it. */
+        FILTER,
+        /** The site's filter service gave no verdict in time. */
+        FILTER_UNAVAILABLE;
+
+        private static final HoldReason[] ALL = values();
+
+        @SuppressWarnings("EnumOrdinal") // the order is fixed
+        private long toFlags() {
+            return (long) ordinal() << 1;
+        }
+
+        /** A reason of a later version reads as none. */
+        private static HoldReason in(long flags) {
+            int ordinal = (int) (flags >> 1) & 7;
+            return ordinal < ALL.length ? ALL[ordinal] : NONE;
+        }
+    }
 
     /** Determines who can see a comment. The order of the constants is part of the disk and wire formats. */
     public enum CommentStatus {
@@ -93,6 +128,16 @@ public record Comment(
         if (locked && !status.canBeLocked()) {
             throw new IllegalArgumentException("locked: only a restricted or filtered comment can be locked");
         }
+        if (!textKey.isEmpty()) {
+            Ids.check("text key", textKey);
+        }
+        heldFor = status == CommentStatus.PENDING ? heldFor : HoldReason.NONE;
+    }
+
+    /** Creates a comment without a hold reason or a text key. */
+    public Comment(
+            CommentStatus status, String author, String text, String replyTo, long editedMillis, boolean locked) {
+        this(status, author, text, replyTo, editedMillis, locked, HoldReason.NONE, "");
     }
 
     /** Creates an unlocked comment. */
@@ -136,9 +181,14 @@ public record Comment(
             return DELETED;
         }
         Canonical.Input in = new Canonical.Input(body.bytes());
-        // A later version may add fields at the end.
-        return new Comment(
-                status, in.text(), in.text(), in.text(), in.varint(), in.hasMore() && (in.varint() & LOCKED) != 0);
+        String author = in.text();
+        String text = in.text();
+        String replyTo = in.text();
+        long edited = in.varint();
+        // Empty fields at the end are omitted, and a later version may add more.
+        long flags = in.hasMore() ? in.varint() : 0;
+        String textKey = in.hasMore() ? in.text() : "";
+        return new Comment(status, author, text, replyTo, edited, (flags & LOCKED) != 0, HoldReason.in(flags), textKey);
     }
 
     /** Whether the comment is in the moderation queue even if nobody has reported it. */
@@ -172,22 +222,29 @@ public record Comment(
     }
 
     /**
-     * Replaces the text of an author's comment. An edit never makes a comment visible.
-     *
-     * @param statusIfNew the status that a new comment with this text would get
+     * Replaces the text of a comment by the same author with this one's. A visible comment also gets this one's status,
+     * so an edit never makes a comment visible.
      */
-    public static RegisterMutator edit(String author, String text, CommentStatus statusIfNew) {
-        check(text);
+    public RegisterMutator edit() {
         return (old, stamp) -> undeleted(old)
                 .filter(current -> current.author.equals(author))
-                .map(held -> {
-                    CommentStatus status =
-                            held.status.apparent() == CommentStatus.VISIBLE && statusIfNew != CommentStatus.VISIBLE
-                                    ? statusIfNew
-                                    : held.status;
+                .map(current -> {
+                    Comment decisive =
+                            current.status.apparent() == CommentStatus.VISIBLE && status != CommentStatus.VISIBLE
+                                    ? this
+                                    : current;
                     // Reports identify an edit by this time, so it must change with every edit.
-                    long edited = Math.max(held.editedMillis + 1, stamp.time().millis());
-                    return new Comment(status, author, text, held.replyTo, edited, held.locked)
+                    long edited =
+                            Math.max(current.editedMillis + 1, stamp.time().millis());
+                    return new Comment(
+                                    decisive.status,
+                                    author,
+                                    text,
+                                    current.replyTo,
+                                    edited,
+                                    current.locked,
+                                    decisive.heldFor,
+                                    textKey)
                             .replace(old, userRank(old), stamp);
                 });
     }
@@ -274,8 +331,13 @@ public record Comment(
         return Math.max(EDITED, old.body().rank());
     }
 
+    /** Returns this comment as pending, for a reason. */
+    public Comment held(HoldReason reason) {
+        return new Comment(CommentStatus.PENDING, author, text, replyTo, editedMillis, false, reason, textKey);
+    }
+
     private Comment with(CommentStatus otherStatus, boolean otherLocked) {
-        return new Comment(otherStatus, author, text, replyTo, editedMillis, otherLocked);
+        return new Comment(otherStatus, author, text, replyTo, editedMillis, otherLocked, heldFor, textKey);
     }
 
     private LwwRegister replace(LwwRegister old, long rank, Stamp stamp) {
@@ -292,8 +354,12 @@ public record Comment(
         out.text(text);
         out.text(replyTo);
         out.varint(editedMillis);
-        if (locked) {
-            out.varint(LOCKED);
+        long flags = (locked ? LOCKED : 0) | heldFor.toFlags();
+        if (flags != 0 || !textKey.isEmpty()) {
+            out.varint(flags);
+        }
+        if (!textKey.isEmpty()) {
+            out.text(textKey);
         }
         return Body.of(rank, out.toBytes());
     }

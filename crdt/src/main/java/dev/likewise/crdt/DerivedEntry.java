@@ -1,5 +1,6 @@
 package dev.likewise.crdt;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,7 +8,7 @@ import java.util.Optional;
  * An entry of a secondary index, which each node derives from one register and stores in the same commit (ADR 0049).
  * Entries are not replicated, so no order of delivery and no loss of a disk can separate one from its register.
  *
- * @param pair the subject and the element, in {@link Relation#WROTE}, {@link Relation#QUEUE} or {@link Relation#RECENT}
+ * @param pair the subject and the element, in a relation that is {@link Relation.ErasureRule#DERIVED}
  * @param time orders the entries of an element: the newest come first, and ties are ordered by subject
  */
 public record DerivedEntry(RegisterKey pair, HybridTimestamp time) {
@@ -30,7 +31,15 @@ public record DerivedEntry(RegisterKey pair, HybridTimestamp time) {
         DerivedEntry recent = new DerivedEntry(
                 new RegisterKey(new Subject(Relation.RECENT, comment), Relation.FLAG),
                 content.writtenAt(comment, register));
-        return content.awaitsVerdict() ? List.of(wrote, recent, queued(comment)) : List.of(wrote, recent);
+        List<DerivedEntry> entries = new ArrayList<>(List.of(wrote, recent));
+        if (content.awaitsVerdict()) {
+            entries.add(queued(comment));
+        }
+        if (!content.textKey().isEmpty()) {
+            entries.add(new DerivedEntry(
+                    new RegisterKey(new Subject(Relation.COPY, comment), content.textKey()), Comment.timeIn(comment)));
+        }
+        return entries;
     }
 
     /** Returns a comment's entry in the moderation queue. All have the same time, so the oldest id comes first. */

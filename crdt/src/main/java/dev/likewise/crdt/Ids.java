@@ -113,7 +113,7 @@ public final class Ids {
     }
 
     /** Returns the first 128 bits of a text's SHA-256, in hexadecimal. */
-    static String hash(String text) {
+    public static String hash(String text) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(utf8(text)), 0, 16);
         } catch (NoSuchAlgorithmException e) {

@@ -160,12 +160,20 @@ public final class Relation implements Comparable<Relation> {
     public static final Relation COMMENT_LIKE =
             row(23, POST_AND_COMMENT, USER, KIND, BY_SUBJECT, END_USER, BY_KEY, "comment_like", "comment likes");
 
-    /** The user may not take part in any discussion. The body holds the end of the ban, if it has one. */
+    /** The user may write nothing that others can see. The body holds the end of the ban, if it has one. */
     public static final Relation BAN = row(24, USER, SINGLETON, BODY, BY_SUBJECT, AUTHORIZED, BY_KEY, "ban", "bans");
 
     /** The comment is not deleted. Its entry is dated by when its text was written. */
     public static final Relation RECENT =
             row(25, COMMENT_ID, SINGLETON, NONE, EVERY_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "recent comments");
+
+    /** The comment is not deleted, and the element is its {@link Comment#textKey}. */
+    public static final Relation COPY =
+            row(26, COMMENT_ID, OPAQUE, NONE, EVERY_CELL, INTERNAL, DERIVED, NOT_EXPORTED, "comments by text");
+
+    /** Has only a counter, of the comments and replies that everybody sees under the post. Each node computes it. */
+    public static final Relation DISCUSSION =
+            row(27, POST, OPAQUE, NONE, BY_SUBJECT, INTERNAL, DERIVED, NOT_EXPORTED, "comments and replies");
 
     private static final List<Relation> KNOWN =
             Arrays.stream(BY_ID).filter(Objects::nonNull).toList();

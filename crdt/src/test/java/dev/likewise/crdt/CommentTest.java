@@ -29,7 +29,7 @@ class CommentTest {
     }
 
     private static RegisterMutator edit(String text) {
-        return Comment.edit("ann", text, CommentStatus.VISIBLE);
+        return new Comment(CommentStatus.VISIBLE, "ann", text).edit();
     }
 
     private static RegisterMutator moderate(CommentStatus status) {
@@ -70,25 +70,25 @@ class CommentTest {
 
     @Test
     void onlyTheAuthorEdits() {
-        assertThat(Comment.edit("eve", "mine", CommentStatus.VISIBLE).apply(ADDED, at(2, EU)))
+        assertThat(new Comment(CommentStatus.VISIBLE, "eve", "mine").edit().apply(ADDED, at(2, EU)))
                 .isEmpty();
     }
 
     @Test
     void anEditMayHideACommentAndNeverShowsOne() {
-        LwwRegister hidden = done(Comment.edit("ann", "spam", CommentStatus.FILTERED), ADDED, 2, EU);
+        LwwRegister hidden = done(new Comment(CommentStatus.FILTERED, "ann", "spam").edit(), ADDED, 2, EU);
 
         assertThat(hidden.kind()).isEqualTo(CommentStatus.FILTERED.kind());
         assertThat(done(edit("nice"), hidden, 3, EU).kind()).isEqualTo(CommentStatus.FILTERED.kind());
         // A writer must not escape a verdict by an edit that earns a milder status.
         assertWins(
                 done(moderate(CommentStatus.FILTERED), ADDED, 4, US),
-                done(Comment.edit("ann", "spam", CommentStatus.RESTRICTED), ADDED, 5, EU));
+                done(new Comment(CommentStatus.RESTRICTED, "ann", "spam").edit(), ADDED, 5, EU));
     }
 
     @Test
     void verdictsAndApprovalsApplyOnlyToTheVersionThatTheyName() {
-        LwwRegister edited = done(Comment.edit("ann", "spam", CommentStatus.RESTRICTED), ADDED, 2, EU);
+        LwwRegister edited = done(new Comment(CommentStatus.RESTRICTED, "ann", "spam").edit(), ADDED, 2, EU);
 
         for (CommentStatus status : CommentStatus.values()) {
             assertThat(moderate(status).apply(edited, at(3, EU))).isEmpty();
@@ -103,7 +103,7 @@ class CommentTest {
     @Test
     void verdictConcurrentWithAnEditPublishesOnlyTheReviewedText() {
         LwwRegister approved = done(moderate(CommentStatus.VISIBLE), ADDED, 2, US);
-        LwwRegister edited = done(Comment.edit("ann", "spam", CommentStatus.FILTERED), ADDED, 3, EU);
+        LwwRegister edited = done(new Comment(CommentStatus.FILTERED, "ann", "spam").edit(), ADDED, 3, EU);
 
         assertThat(Comment.in(LwwRegister.merge(edited, approved))).contains(FIRST);
     }
@@ -123,7 +123,7 @@ class CommentTest {
     void thePostsAuthorApprovesWhatAModeratorHasReferredOrNotSeen() {
         LwwRegister referred = done(Comment.moderate(CommentStatus.RESTRICTED, false, FIRST.version()), ADDED, 2, US);
         LwwRegister edited = done(
-                Comment.edit("ann", "second", CommentStatus.RESTRICTED),
+                new Comment(CommentStatus.RESTRICTED, "ann", "second").edit(),
                 done(moderate(CommentStatus.VISIBLE), ADDED, 2, US),
                 3,
                 US);
@@ -147,7 +147,7 @@ class CommentTest {
                 moderate(CommentStatus.RESTRICTED).apply(referred, justAfter).orElseThrow();
 
         LwwRegister approved = done(approve("first"), referred, 3, EU);
-        LwwRegister edited = done(Comment.edit("ann", "second", CommentStatus.RESTRICTED), approved, 4, EU);
+        LwwRegister edited = done(new Comment(CommentStatus.RESTRICTED, "ann", "second").edit(), approved, 4, EU);
 
         assertWins(locked, approved);
         assertWins(locked, done(approve("second"), edited, 5, EU));

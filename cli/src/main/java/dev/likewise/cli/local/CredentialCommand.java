@@ -45,9 +45,8 @@ public final class CredentialCommand extends BaseCommand {
             names = "--role",
             paramLabel = "ROLE",
             required = true,
-            description =
-                    "metrics, operator (read-only), moderator, feed, gateway, privacy (erases, and exports one user),"
-                            + " backup or admin.")
+            description = "metrics, operator (read-only), feed, gateway, privacy (erases, and exports one user),"
+                    + " backup or admin.")
     String role;
 
     @Option(

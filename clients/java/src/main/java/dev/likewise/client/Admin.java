@@ -2,7 +2,6 @@ package dev.likewise.client;
 
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.UserRange;
 import java.time.Duration;
@@ -363,41 +362,12 @@ public final class Admin {
             String detail) {}
 
     /**
-     * A comment that awaits moderation.
-     *
-     * @param version identifies its present text
-     * @param reportedTexts earlier texts that were reported
-     * @param appealReason present while an appeal is pending
-     */
-    public record Review(
-            Comment comment,
-            String version,
-            long reports,
-            List<String> reasons,
-            List<String> reportedTexts,
-            Optional<String> appealReason) {
-
-        static Review of(JsonNode json) {
-            return new Review(
-                    Json.read(json, Comment.class),
-                    json.path("version").asText(),
-                    json.path("reports").asLong(),
-                    Json.list(json.path("reasons"), String.class),
-                    Json.list(json.path("reported_texts"), String.class),
-                    Optional.ofNullable(json.path("appeal_reason").textValue()));
-        }
-    }
-
-    /**
      * One user's data.
      *
      * @param records JSON objects, as {@code docs/openapi.yaml} describes them for {@code /v1/admin/users:export}
      * @param complete false if a node lacked recent writes of another one, or had unreadable rows
      */
     public record UserExport(List<String> records, boolean complete) {}
-
-    /** A ban from comments, which has no end if {@code until} is empty. */
-    public record Ban(String user, Instant at, Optional<Instant> until) {}
 
     /**
      * The progress of a split.

@@ -3,7 +3,6 @@ package dev.likewise.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.client.Admin.Audit;
 import dev.likewise.client.Admin.Backup;
-import dev.likewise.client.Admin.Ban;
 import dev.likewise.client.Admin.Cells;
 import dev.likewise.client.Admin.Digests;
 import dev.likewise.client.Admin.ErasureAudit;
@@ -15,7 +14,6 @@ import dev.likewise.client.Admin.Member;
 import dev.likewise.client.Admin.NodeStatus;
 import dev.likewise.client.Admin.Peer;
 import dev.likewise.client.Admin.Retirement;
-import dev.likewise.client.Admin.Review;
 import dev.likewise.client.Admin.SavedWrites;
 import dev.likewise.client.Admin.ServerStatus;
 import dev.likewise.client.Admin.Split;
@@ -24,11 +22,9 @@ import dev.likewise.client.Admin.UserExport;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -283,40 +279,6 @@ public final class AdminClient implements AutoCloseable {
     /** Returns the state of one of the node's last 64 audits. */
     public NodeResponse<Audit> audit(String id) {
         return port.call(get("audits/{id}", id), Audit.class);
-    }
-
-    /** Lists the comments that await moderation, in pages of up to 50. With several cells, ask a gateway. */
-    public Listing<Review> moderationQueue() {
-        return new Listing<>(
-                port, () -> get("comments/queue"), json -> Json.map(json.required("comments"), Review::of));
-    }
-
-    /** Sets the status of a comment, unless its text has changed since {@link Review#version}. */
-    public NodeResponse<Comment> moderate(String post, String id, String version, Comment.Status status) {
-        Map<String, String> verdict =
-                Map.of("version", version, "status", status.name().toLowerCase(Locale.ROOT));
-        return port.call(
-                Request.write("PUT", PREFIX + "comments/{id}/status", id)
-                        .query("post", post)
-                        .json(verdict),
-                Comment.class);
-    }
-
-    /** Bans a user from the comments of all posts, until a time or until {@link #liftBan}. It replaces an earlier ban. */
-    public NodeResponse<Ban> ban(String user, Optional<Instant> until) {
-        Map<String, String> body =
-                until.map(end -> Map.of("until", end.toString())).orElse(Map.of());
-        return port.call(Request.write("PUT", PREFIX + "bans/{account}", user).json(body), Ban.class);
-    }
-
-    /** Lifts a user's ban, if there is one. */
-    public void liftBan(String user) {
-        port.call(Request.write("DELETE", PREFIX + "bans/{account}", user));
-    }
-
-    /** Lists the bans that are in effect, newest first, in pages of up to 50. */
-    public Listing<Ban> bans() {
-        return new Listing<>(port, () -> get("bans"), json -> Json.list(json.required("bans"), Ban.class));
     }
 
     /**

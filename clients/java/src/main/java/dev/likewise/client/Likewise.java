@@ -127,6 +127,11 @@ public final class Likewise implements AutoCloseable {
                 Request.write("PUT", "/v1/posts/{post}/settings", post).json(settings)));
     }
 
+    /** Returns a client for moderators. It is cheap, and sends no request yet. */
+    public ModerationClient moderation() {
+        return new ModerationClient(sender);
+    }
+
     /** Returns a reader of the cluster's changes. It is cheap, and sends no request yet. */
     public ChangeFeed changeFeed(ChangeFeed.Content content) {
         return new ChangeFeed(sender, content);

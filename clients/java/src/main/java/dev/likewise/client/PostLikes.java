@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param behind the regions whose writes are more than five seconds late
  * @param reactions the number of users for each reaction
  * @param ownReactions the user's reaction, or nothing if the user does not like the post
- * @param commentCount the number of visible top-level comments
+ * @param commentCount the number of visible comments and replies
  * @param comments the two highest-ranked comments
  * @param relations the state of the post in each relation whose targets are posts
  * @param viewers the number of unique viewers, with a standard error of 0.8%

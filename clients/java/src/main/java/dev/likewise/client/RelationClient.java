@@ -93,7 +93,7 @@ public final class RelationClient {
         });
     }
 
-    /** Lists the users of a target, such as its followers, by id. */
+    /** Lists the users of a target, such as its followers: newest first, or by id above 5,000. */
     public Listing<Listing.Entry> users(String target) {
         return Listing.ofEntries(
                 sender,

@@ -108,12 +108,12 @@ public final class UserClient {
                         sender.send(PostLikes.request(user, chunk, first, details), json -> PostLikes.of(json, chunk)));
     }
 
-    /** Lists the users who like a post, by id. By default, this requires a user. */
+    /** Lists the users who like a post: newest first, or by id above 5,000 likes. By default, this requires a user. */
     public Listing<Listing.Entry> likers(String post) {
         return Listing.likers(sender, user, post, Optional.empty());
     }
 
-    /** Lists the users who have given a post one reaction, by id. Pages of a rare reaction are often empty. */
+    /** Lists the users who have given a post one reaction, in the same order. Pages of a rare reaction are often empty. */
     public Listing<Listing.Entry> likers(String post, String reaction) {
         return Listing.likers(sender, user, post, Optional.of(reaction));
     }

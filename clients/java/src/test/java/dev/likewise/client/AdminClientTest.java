@@ -135,32 +135,31 @@ class AdminClientTest {
     void verdictRemovesAReportedCommentFromTheQueue() {
         Node node = cells.cell("a", "us").get("us");
         Likewise likes = client(node.httpAddress());
-        AdminClient admin = admin(node);
+        ModerationClient moderation = likes.moderation();
         String id = likes.as("ann").comments("p").add("Buy now").id();
         likes.as("bob").comments("p").report(id, "spam");
 
-        Admin.Review review = admin.moderationQueue().stream().findFirst().orElseThrow();
+        ModerationClient.Review review = moderation.queue().stream().findFirst().orElseThrow();
         assertThat(review.comment().text()).contains("Buy now");
         assertThat(review.reasons()).containsExactly("spam");
-        assertThat(admin.moderate(review.comment().post(), id, review.version(), Comment.Status.FILTERED)
-                        .value()
-                        .status())
+        assertThat(moderation.copiesOf(review).stream()).containsExactly(review);
+        assertThat(moderation.setStatus(review, Comment.Status.FILTERED).status())
                 .isEqualTo(Comment.Status.FILTERED);
-        assertThat(admin.moderationQueue().stream()).isEmpty();
+        assertThat(moderation.queue().stream()).isEmpty();
 
         CommentClient ann = likes.as("ann").comments("p");
         assertThat(ann.get(id).appeal()).hasValue(Comment.Appeal.AVAILABLE);
         assertThat(ann.appeal(id, "A joke").appeal()).hasValue(Comment.Appeal.PENDING);
-        assertThat(admin.moderationQueue().stream())
-                .map(Admin.Review::appealReason)
+        assertThat(moderation.queue().stream())
+                .map(ModerationClient.Review::appealReason)
                 .containsExactly(Optional.of("A joke"));
 
         Optional<Instant> until = Optional.of(Instant.now().plusSeconds(3_600).truncatedTo(ChronoUnit.SECONDS));
-        assertThat(admin.ban("ann", until).value().until()).isEqualTo(until);
-        assertThat(admin.ban("bob", Optional.empty()).value().until()).isEmpty();
+        assertThat(moderation.ban("ann", until).until()).isEqualTo(until);
+        assertThat(moderation.ban("bob", Optional.empty()).until()).isEmpty();
         assertThatThrownBy(() -> ann.add("Again")).hasMessageContaining("403 banned");
-        admin.liftBan("ann");
-        assertThat(admin.bans().stream()).map(Admin.Ban::user).containsExactly("bob");
+        moderation.liftBan("ann");
+        assertThat(moderation.bans().stream()).map(ModerationClient.Ban::user).containsExactly("bob");
     }
 
     @Test

@@ -210,7 +210,7 @@ class ApiTest {
         assertThat(post.ownReactions()).containsExactly("😮");
         assertThat(likes.as("reader").likers("feed").stream())
                 .map(liker -> liker.id() + liker.reaction().orElseThrow())
-                .containsExactly("fan😂", "reader😮");
+                .containsExactly("reader😮", "fan😂");
         assertThat(likes.as("reader").likers("feed", "😂").stream())
                 .map(Listing.Entry::id)
                 .containsExactly("fan");

@@ -59,7 +59,7 @@ public sealed interface Step {
                     key,
                     switch (verb) {
                         case ADD -> new Comment(status, "ann", "added").add(HybridTimestamp.ZERO);
-                        case EDIT -> Comment.edit("ann", "edited", status);
+                        case EDIT -> new Comment(status, "ann", "edited").edit();
                         case MODERATE ->
                             (old, stamp) ->
                                     Comment.moderate(status, versionIn(old)).apply(old, stamp);

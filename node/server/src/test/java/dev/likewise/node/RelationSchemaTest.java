@@ -22,8 +22,8 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.BackdatedWrites;
-import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.CommentIds;
+import dev.likewise.node.feature.comments.CommentText;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.feature.erasure.Erasure;
@@ -31,6 +31,7 @@ import dev.likewise.node.feature.erasure.ErasureRecoveryFilter;
 import dev.likewise.node.feature.erasure.Erasures;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.DumpValues;
+import dev.likewise.node.service.Ban;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.replica.LostWrites;
@@ -67,7 +68,8 @@ class RelationSchemaTest {
     private static final String COMMENT = CommentIds.generate(Instant.parse("2026-01-01T00:00:00Z"));
     private static final String REPLY = CommentIds.generate(Instant.parse("2026-01-01T00:00:00Z"));
     private static final ReplicaId REPLICA = ReplicaId.parse("eu/eu-1/a");
-    private static final Comment TEXT = new Comment(Comment.CommentStatus.PENDING, USER, "text");
+    private static final Comment TEXT =
+            CommentText.comment(Comment.CommentStatus.VISIBLE, USER, "text", "").held(Comment.HoldReason.FILTER);
     private static final ReportedText REPORTED = new ReportedText(USER, "text");
     private static final Map<Relation, Body> BODIES = Map.of(
             Relation.COMMENT, TEXT.body(1),

@@ -958,7 +958,7 @@ class AntiEntropyTest implements TestCluster.Listener {
                 Steps.change(key, new Comment(CommentStatus.VISIBLE, "ann", "first").add(HybridTimestamp.ofMicros(1))));
         cluster.deliverAll();
         cluster.step(A, Steps.change(key, Comment.delete()));
-        cluster.step(B, Steps.change(key, Comment.edit("ann", "second", CommentStatus.VISIBLE)));
+        cluster.step(B, Steps.change(key, new Comment(CommentStatus.VISIBLE, "ann", "second").edit()));
         LwwRegister edited = cluster.get(B).register(key);
         cluster.deliverAll();
         plant(B, key, StoredRegister.of(edited, 0));

@@ -147,10 +147,10 @@ class KindsAndBodiesTest {
         cluster.step(
                 B,
                 Steps.change(COMMENT, ADD),
-                Steps.change(COMMENT, Comment.edit("ann", "second", CommentStatus.VISIBLE)));
+                Steps.change(COMMENT, new Comment(CommentStatus.VISIBLE, "ann", "second").edit()));
         cluster.deliverAll();
 
-        assertThat(afterWaiting(Comment.edit("ann", "older", CommentStatus.VISIBLE)))
+        assertThat(afterWaiting(new Comment(CommentStatus.VISIBLE, "ann", "older").edit()))
                 .isEqualTo(WriteResult.Kind.SUPERSEDED);
         assertThat(afterWaiting(Comment.moderate(CommentStatus.PENDING, Comment.versionOf("second"))))
                 .isEqualTo(WriteResult.Kind.SUPERSEDED);

@@ -349,7 +349,7 @@ class LostWritesTest {
     @Test
     void aLostDeletionWinsOverANewerEditAndALostEditLosesToAnOlderDeletion() {
         LwwRegister added = changed(LwwRegister.NEVER, ADD, 1);
-        RegisterMutator edit = Comment.edit("ann", "second", CommentStatus.VISIBLE);
+        RegisterMutator edit = new Comment(CommentStatus.VISIBLE, "ann", "second").edit();
         takenAgain(changed(added, edit, 900));
 
         assertThat(takenAgain(changed(added, Comment.delete(), 100)).kind()).isEqualTo(WriteResult.Kind.CHANGED);
@@ -361,7 +361,7 @@ class LostWritesTest {
     @Test
     void writeThatWinsByRankKeepsItsOlderTime() {
         LwwRegister added = changed(LwwRegister.NEVER, ADD, 1);
-        takenAgain(changed(added, Comment.edit("ann", "second", CommentStatus.VISIBLE), 900));
+        takenAgain(changed(added, new Comment(CommentStatus.VISIBLE, "ann", "second").edit(), 900));
         LwwRegister deleted = changed(added, Comment.delete(), 100);
 
         assertThat(takenAgain(deleted).register().stamp())

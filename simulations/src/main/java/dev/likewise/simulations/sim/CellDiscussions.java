@@ -124,7 +124,9 @@ final class CellDiscussions {
             Comment.CommentStatus status = rules.statusOf(discussion, key, replyTo, id);
             return List.of(RegisterUpdate.change(
                     world.mutation.keyOfComment(key),
-                    writes.add(id, row, id, status).change().orElseThrow()));
+                    writes.add(id, row, new Comment(status, user, id, replyTo, 0))
+                            .change()
+                            .orElseThrow()));
         });
         return posted;
     }

@@ -10,13 +10,14 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.feature.comments.Ban;
+import dev.likewise.node.feature.comments.CommentText;
 import dev.likewise.node.feature.comments.CommentWrites;
 import dev.likewise.node.feature.comments.Discussion;
 import dev.likewise.node.feature.comments.Discussion.CommentRow;
 import dev.likewise.node.feature.erasure.Erasure;
 import dev.likewise.node.feature.transfer.DumpLine;
 import dev.likewise.node.feature.transfer.Importer;
+import dev.likewise.node.service.Ban;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.time.Instant;
@@ -190,7 +191,8 @@ final class FeatureWorkload {
                     node,
                     postOf(key),
                     author,
-                    List.of(writesOf(node, postOf(key), author).edit(row, "edited", status)));
+                    List.of(writesOf(node, postOf(key), author)
+                            .edit(row, CommentText.comment(status, author, "edited", ""))));
         });
     }
 
@@ -290,7 +292,14 @@ final class FeatureWorkload {
         RegisterKey key = created(post, writes.keyOf(nextId(node.clock.wallMicros()), parent));
         world.discussions.admitted(key, status);
         parent.ifPresent(row -> world.discussions.replied(key, row));
-        write(node, post, user, List.of(writes.add(key.element(), parent, "text", status)));
+        write(
+                node,
+                post,
+                user,
+                List.of(writes.add(
+                        key.element(),
+                        parent,
+                        CommentText.comment(status, user, "text", CommentWrites.replyTo(parent)))));
         return key;
     }
 

@@ -61,7 +61,7 @@ record Operation(Verb verb, int kind, String text, HybridTimestamp createdAt) {
                     case TAP -> null;
                     case REACT -> CountingRule.put(kind, Body.NONE);
                     case ADD -> new Comment(CommentStatus.ofKind(kind), AUTHOR, text).add(createdAt);
-                    case EDIT -> Comment.edit(AUTHOR, text, CommentStatus.ofKind(kind));
+                    case EDIT -> new Comment(CommentStatus.ofKind(kind), AUTHOR, text).edit();
                     case MODERATE -> Comment.moderate(CommentStatus.ofKind(kind), Comment.versionOf(text));
                     case APPROVE -> Comment.approve(Comment.versionOf(text));
                     case DELETE -> Comment.delete();

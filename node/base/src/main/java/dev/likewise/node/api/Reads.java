@@ -10,6 +10,7 @@ import dev.likewise.replication.store.ElementRow;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -37,6 +38,29 @@ public interface Reads {
      * lane's entries.
      */
     PnVector storedEntries(Subject subject);
+
+    /**
+     * Like {@link #storedEntries}, for all counted subjects of a relation that belong to the comments of a post. Only a
+     * node's own reads support it.
+     */
+    default Map<Subject, PnVector> storedEntriesUnder(Relation relation, String post) {
+        throw new UnsupportedOperationException("only a node can scan its counters");
+    }
+
+    /** Serves a counter that a feature computes like a stored one, to gateways and listeners too. Only a node does so. */
+    default void derive(DerivedCounter counter) {}
+
+    /** A counter of each post that is computed from other counters and registers of that post. Thread-safe. */
+    interface DerivedCounter {
+        /** Returns the relation of its subjects. */
+        Relation relation();
+
+        /** Returns the counter, or {@code null} if that needs the disk although the call must not block. */
+        PnVector entries(Subject subject, boolean mayBlock);
+
+        /** Returns whether a change in this relation may change the counter of its post. */
+        boolean dependsOn(Relation relation);
+    }
 
     /**
      * Hints that the subjects of these posts in these relations will be read next, so that a node can read them

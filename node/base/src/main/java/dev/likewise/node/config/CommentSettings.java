@@ -49,7 +49,7 @@ public record CommentSettings(
                 agree = LOCAL,
                 value = "4",
                 range = "0 to 1000",
-                help = "Under how many posts nearly the same text may appear within ten minutes, before this node"
+                help = "In how many places nearly the same text may appear within ten minutes, before this node"
                         + " or gateway holds further copies for moderation; 0 for no limit. Short texts are exempt.")
         int duplicatePosts,
 

@@ -9,6 +9,7 @@ import com.ibm.icu.text.Normalizer2;
 import com.ibm.icu.text.SpoofChecker;
 import com.ibm.icu.text.UnicodeSet;
 import com.ibm.icu.text.UnicodeSetSpanner;
+import dev.likewise.crdt.Ids;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -56,24 +57,42 @@ public final class Fingerprint {
     private static final Pattern LINK = Pattern.compile(
             "(?<![a-z0-9-])(?:https?://)?(?:www\\.)?((?:[a-z0-9-]++\\.){1,4}[a-z]{2,24})(?:[/?#][!-~]{1,2000})?");
 
-    /** A price, a phone number, or a messenger's id such as {@code vx8801}, but not a hashtag that ends with a year. */
-    private static final Pattern PRICE_OR_CONTACT =
-            Pattern.compile("\\p{Sc}|\\p{Nd}{6}|\\p{Nd}(?:[ -]?\\p{Nd}){8}|[a-z_](?!20\\d\\d(?!\\d))\\d{3}");
+    /** A phone number, or a messenger's id such as {@code vx8801}, but not a hashtag that ends with a year. */
+    private static final Pattern CONTACT =
+            Pattern.compile("\\p{Nd}{6}|\\p{Nd}(?:[ -]?\\p{Nd}){8}|[a-z_](?!20\\d\\d(?!\\d))\\d{3}");
 
     // Few texts contain these, and they are much faster to look for than the two patterns above.
     private static final Pattern DOTTED_NAME = Pattern.compile("\\.[a-z]{2}");
-    private static final UnicodeSet DIGITS_AND_CURRENCIES = new UnicodeSet("[[:Nd:][:Sc:]]").freeze();
+    private static final UnicodeSet DIGITS = new UnicodeSet("[:Nd:]").freeze();
+
+    private static final UnicodeSet CURRENCIES = new UnicodeSet("[:Sc:]").freeze();
+
+    /** A text with fewer letters consists mostly of its link, whose path is then part of the {@link #keyOf key}. */
+    private static final int KEY_LETTERS = 24;
 
     private final long[] bits = new long[WORDS];
     private final int letters;
     private final boolean isCommercial;
     private final long linkHash;
+    private final long destinationHash;
+    private final String key;
 
-    private Fingerprint(byte[] simHash, int letters, boolean isCommercial, long linkHash) {
+    private Fingerprint(
+            byte[] simHash, int letters, boolean isCommercial, long linkHash, long destinationHash, String key) {
         ByteBuffer.wrap(simHash).asLongBuffer().get(bits);
         this.letters = letters;
         this.isCommercial = isCommercial;
         this.linkHash = linkHash;
+        this.destinationHash = destinationHash;
+        this.key = key;
+    }
+
+    /**
+     * Returns 32 hexadecimal digits that are equal for texts with the same letters. Unlike {@link #isNear}, it tells an
+     * honest comment from a copy to which a spammer has added a link.
+     */
+    public static String keyOf(String text) {
+        return of(text).map(print -> print.key).orElseGet(() -> Ids.hash(text));
     }
 
     /** Returns the fingerprint of a text, or empty if it has hardly any letters. */
@@ -84,9 +103,8 @@ public final class Fingerprint {
                 : List.of();
         String withoutPaths = links.isEmpty() ? folded : LINK.matcher(folded).replaceAll("$1");
         // Only capitals resemble each other consistently: the Cyrillic Ve looks like B, but not like b in lowercase.
-        int[] letters = inPieces(withoutPaths.toUpperCase(Locale.ROOT), Fingerprint::skeleton)
-                .codePoints()
-                .toArray();
+        String skeleton = inPieces(withoutPaths.toUpperCase(Locale.ROOT), Fingerprint::skeleton);
+        int[] letters = skeleton.codePoints().toArray();
 
         Set<Long> features = new HashSet<>();
         int length = 0;
@@ -111,10 +129,24 @@ public final class Fingerprint {
                 .mapToLong(link -> HASH.hashCharsToLong(link.group()))
                 .findFirst()
                 .orElse(0);
-        boolean isCommercial = !links.isEmpty()
-                || (DIGITS_AND_CURRENCIES.containsSome(folded)
-                        && PRICE_OR_CONTACT.matcher(folded).find());
-        return Optional.of(new Fingerprint(simHash, length, isCommercial, linkHash));
+        Optional<String> destination =
+                links.stream().map(link -> link.group(1)).findFirst().or(() -> contactIn(folded));
+        return Optional.of(new Fingerprint(
+                simHash,
+                length,
+                destination.isPresent() || CURRENCIES.containsSome(folded),
+                linkHash,
+                destination.map(HASH::hashCharsToLong).orElse(0L),
+                Ids.hash(skeleton + " " + (length < KEY_LETTERS ? linkHash : 0))));
+    }
+
+    private static Optional<String> contactIn(String text) {
+        return DIGITS.containsSome(text)
+                ? CONTACT.matcher(text)
+                        .results()
+                        .map(contact -> contact.group().replaceAll("[ -]", ""))
+                        .findFirst()
+                : Optional.empty();
     }
 
     private static String inPieces(String text, UnaryOperator<String> normalizer) {
@@ -147,6 +179,11 @@ public final class Fingerprint {
     /** Returns whether both texts have a link with a scheme or a path, and the first of these are the same. */
     public boolean sharesLinkWith(Fingerprint other) {
         return linkHash != 0 && linkHash == other.linkHash;
+    }
+
+    /** Returns whether both texts send the reader to the same site, phone number or messenger's id. */
+    public boolean sharesDestinationWith(Fingerprint other) {
+        return destinationHash != 0 && destinationHash == other.destinationHash;
     }
 
     /** Returns whether two texts share about half of their features, or more. */

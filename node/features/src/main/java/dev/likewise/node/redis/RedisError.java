@@ -43,6 +43,8 @@ final class RedisError extends RuntimeException {
             case NOT_WRITABLE -> new RedisError("READONLY " + message);
             case CLOCK_REJECTED -> new RedisError("READONLY this node's clock is wrong");
             case OUTCOME_UNKNOWN -> new RedisError("TRYAGAIN the command may or may not have been applied: " + message);
+            case BANNED ->
+                new RedisError("BANNED a moderator has banned a user of this command; other users were added");
             case MISDIRECTED -> misdirected();
             default -> new RedisError((problem.retrySeconds() > 0 ? "TRYAGAIN " : "ERR ") + message);
         };

@@ -10,6 +10,7 @@ import dev.likewise.node.api.Writes;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.redis.Command.Verb;
 import dev.likewise.node.service.Admission;
+import dev.likewise.node.service.Bans;
 import dev.likewise.node.service.Followers;
 import dev.likewise.node.service.TapCounters;
 import dev.likewise.node.service.TapCounters.TapStatus;
@@ -18,6 +19,7 @@ import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import java.util.LinkedList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 
 /**
@@ -35,6 +37,7 @@ final class RedisWrites {
     private final Services services;
     private final Queries queries;
     private final Followers followers;
+    private final Bans bans;
     private final Handshake handshake;
     private final TapCounters counters;
     private final WriteWindow<UserTap> window;
@@ -58,6 +61,7 @@ final class RedisWrites {
         this.services = server.services;
         this.queries = server.queries;
         this.followers = server.shared.followers();
+        this.bans = server.shared.bans();
         this.handshake = handshake;
         this.counters = server.shared.counters();
         this.connection = connection;
@@ -128,10 +132,14 @@ final class RedisWrites {
         boolean like = command.is(Verb.SADD);
         for (RegisterKey key : keys) {
             UserTap tap = new UserTap(like, write);
-            window.add(
-                    tap,
-                    PendingWrite.of(TapRequest.plain(key, like, command.age()))
-                            .onCompletion(connection.executor(), tap::durable, tap::failed));
+            TapRequest request = TapRequest.plain(key, like, command.age());
+            Optional<ServiceException> ban = bans.rejection(request);
+            if (ban.isPresent()) {
+                tap.complete(TapStatus.REJECTED, RedisError.of(ban.get()));
+            } else {
+                window.add(
+                        tap, PendingWrite.of(request).onCompletion(connection.executor(), tap::durable, tap::failed));
+            }
         }
     }
 

@@ -88,7 +88,7 @@ public final class CellClient implements Monitored, AutoCloseable {
                 services,
                 reads(),
                 new ResumableReads(this, services),
-                (keys, reader, reactions) -> new RemoteTapExecutor(writes(), keys, reader, reactions));
+                (keys, reader, reactions, bans) -> new RemoteTapExecutor(writes(), keys, reader, reactions));
     }
 
     public Cells cells() {

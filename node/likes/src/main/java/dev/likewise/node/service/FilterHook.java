@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.likewise.common.ConnectionFailure;
 import dev.likewise.common.HttpProxy;
 import dev.likewise.common.ProtectedFiles;
+import dev.likewise.crdt.Comment.HoldReason;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -214,8 +215,8 @@ public final class FilterHook implements AutoCloseable {
      * @param passed runs on the requester's executor if the action passes; otherwise the requester receives an error
      */
     void checkTap(Request request, Record payload, Requester requester, Runnable passed) {
-        requestVerdict(request, payload, FilterVerdict.of(settings.filterTaps()), requester, verdict -> {
-            if (verdict == FilterVerdict.HOLD) {
+        requestVerdict(request, payload, FilterVerdict.of(settings.filterTaps()), requester, hold -> {
+            if (hold != HoldReason.NONE) {
                 throw new ServiceException(ErrorCode.HELD_BY_FILTER, "the filter is holding this for review");
             }
             passed.run();
@@ -226,12 +227,12 @@ public final class FilterHook implements AutoCloseable {
      * Requests a verdict on a comment. Without {@code filter-url}, every comment passes immediately, on the calling
      * thread.
      *
-     * @param onVerdict receives {@code PASS} or {@code HOLD} and must not block; on {@code REJECT}, the requester receives
+     * @param onVerdict receives why the comment is held, if it is, and must not block; on {@code REJECT}, the requester receives
      *     an error instead
      */
-    public void checkComment(Request request, Record payload, Requester requester, Consumer<FilterVerdict> onVerdict) {
+    public void checkComment(Request request, Record payload, Requester requester, Consumer<HoldReason> onVerdict) {
         if (client == null) {
-            onVerdict.accept(FilterVerdict.PASS);
+            onVerdict.accept(HoldReason.NONE);
         } else {
             requestVerdict(request, payload, FilterVerdict.of(settings.filterOnTimeout()), requester, onVerdict);
         }
@@ -242,7 +243,7 @@ public final class FilterHook implements AutoCloseable {
             Record payload,
             FilterVerdict onTimeout,
             Requester requester,
-            Consumer<FilterVerdict> onVerdict) {
+            Consumer<HoldReason> onVerdict) {
         FilterCall body = new FilterCall(
                 payload,
                 Optional.ofNullable(request.client()).map(peer -> NetUtil.toAddressString(clients.apply(request))),
@@ -263,7 +264,8 @@ public final class FilterHook implements AutoCloseable {
                                                 ErrorCode.DEPENDENCY_UNAVAILABLE,
                                                 "the site's filter gave no verdict in time");
                             }
-                            onVerdict.accept(verdict);
+                            HoldReason hold = response.isPresent() ? HoldReason.FILTER : HoldReason.FILTER_UNAVAILABLE;
+                            onVerdict.accept(verdict == FilterVerdict.HOLD ? hold : HoldReason.NONE);
                         })));
     }
 

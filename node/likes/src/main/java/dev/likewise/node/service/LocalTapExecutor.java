@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 
 /**
  * Executes taps on a node. A tap whose user has another home node is forwarded there. Otherwise this class replays
- * the response for a known idempotency key, rejects a strict unlike without a like, or submits the tap to the engine.
+ * the response for a known idempotency key, rejects a strict unlike without a like and the like of a banned user, or
+ * submits the tap to the engine.
  */
 final class LocalTapExecutor implements TapExecutor {
     private final WriteSubmitter writes;
@@ -32,6 +33,7 @@ final class LocalTapExecutor implements TapExecutor {
     private final IdempotencyKeys keys;
     private final RegisterReader reader;
     private final Reactions reactions;
+    private final Bans bans;
 
     /** @param partialCounts whether the counter in a tap's result may differ from the total, which must then be read */
     LocalTapExecutor(
@@ -40,7 +42,9 @@ final class LocalTapExecutor implements TapExecutor {
             BooleanSupplier partialCounts,
             IdempotencyKeys keys,
             RegisterReader reader,
-            Reactions reactions) {
+            Reactions reactions,
+            Bans bans) {
+        this.bans = bans;
         this.writes = services.writes();
         this.pool = services.pool();
         this.siblings = siblings;
@@ -106,6 +110,7 @@ final class LocalTapExecutor implements TapExecutor {
     }
 
     private void submit(TapRequest tap, TapCallback callback) {
+        bans.requireAllowed(tap);
         writes.submit(PendingWrite.of(tap)
                 .withIdempotencyRecord(result -> idempotencyRecord(tap, result))
                 .replyTo(callback, (result, durability) -> {

@@ -49,6 +49,12 @@ public final class Pages {
     public record Page<T>(List<T> entries, Optional<String> nextCursor) {}
 
     /**
+     * @param nextCursor empty on the last page
+     * @param sortedById whether the list is too long to begin with the newest user
+     */
+    public record UsersPage(List<UserEntry> entries, Optional<String> nextCursor, boolean sortedById) {}
+
+    /**
      * A user in the list of a subject, and the time of their write.
      *
      * @param reaction present only for a like
@@ -118,32 +124,34 @@ public final class Pages {
     }
 
     /**
-     * Pages through the users of a subject, ordered by id and excluding visitors and {@linkplain Blocks blocked} users.
+     * Pages through the users of a subject, excluding visitors and {@linkplain Blocks blocked} users. They are listed
+     * newest first, unless they are {@linkplain UserOrder too many}.
      *
      * @param reaction lists only the likers with this reaction, spelled as in {@link Reactions#names}
      */
-    public Function<RegisterReader, Page<UserEntry>> usersOf(
-            Request request, Subject subject, Optional<String> reaction) {
+    public Function<RegisterReader, UsersPage> usersOf(Request request, Subject subject, Optional<String> reaction) {
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
         String list = reaction.map(name -> "reaction " + name).orElse("users") + " in " + subject;
-        String after = cursors.of(request, list, Cursor::id).orElse("");
+        Optional<UserOrder.Position> after = cursors.of(request, list, UserOrder.Position::read);
         shared.visibility().require(request, subject.relation(), Visibility.View.LIST);
         return from -> {
             Blocks blocks =
                     shared.visibility().blocksIn(from, subject, request.caller().user());
+            UserOrder order = UserOrder.of(from, subject, after);
             BiFunction<Optional<PresentElement>, Integer, Scan<PresentElement>> pageAfter = (start, rowsMax) -> scan(
                     rowsMax,
-                    (last, size) -> from.likersExcludingVisitors(
-                            subject,
-                            last.or(() -> start).map(PresentElement::element).orElse(after),
-                            size),
+                    (last, size) -> order.rowsAfter(
+                            last.or(() -> start).map(order::positionOf).or(() -> after), size),
                     rows -> withoutBlocked(subject, rows, blocks));
             Scan<PresentElement> page = reaction.isEmpty()
                     ? pageAfter.apply(Optional.empty(), limit)
                     : filter(limit, pageAfter, row -> entry(subject, row).matches(reaction));
-            return new Page<>(
+            return new UsersPage(
                     page.rows().stream().map(row -> entry(subject, row)).toList(),
-                    page.last().map(row -> cursors.encode(list, Ids.utf8(row.element()))));
+                    page.last()
+                            .map(row ->
+                                    cursors.encode(list, order.positionOf(row).toBytes())),
+                    order.isById());
         };
     }
 

@@ -26,6 +26,7 @@ public final class SharedServices implements Feature {
     private final Visibility visibility;
     private final Followers followers;
     private final Admission admission;
+    private final Bans bans;
     private final IdempotencyKeys keys;
     private final TapExecutor executor;
     private final TapService taps;
@@ -35,7 +36,7 @@ public final class SharedServices implements Feature {
 
     /** Creates the executor from the services that it needs. */
     public interface ExecutorFactory {
-        TapExecutor create(IdempotencyKeys keys, RegisterReader reader, Reactions reactions);
+        TapExecutor create(IdempotencyKeys keys, RegisterReader reader, Reactions reactions, Bans bans);
     }
 
     /** @throws IOException if the token file of the filter hook cannot be used */
@@ -51,8 +52,9 @@ public final class SharedServices implements Feature {
         visibility = new Visibility(services, relations);
         admission = new Admission(services, reader, reactions, visibility);
         followers = new Followers(services, reader, relations, visibility);
+        bans = new Bans(services, reader, visibility);
         keys = new IdempotencyKeys(records, services.nanos());
-        executor = executors.create(keys, reader, reactions);
+        executor = executors.create(keys, reader, reactions, bans);
         taps = new TapService(services.writes(), admission, followers, executor);
         writer = new RegisterWriter(services.writes(), admission);
         ages = new TapAges(services.view(), services.clock());
@@ -79,11 +81,13 @@ public final class SharedServices implements Feature {
                 services,
                 records,
                 new LocalReadRunner(services.reads(), services.pool()),
-                (keys, reader, reactions) ->
-                        new LocalTapExecutor(services, siblings, partialCounts, keys, reader, reactions));
+                (keys, reader, reactions, bans) ->
+                        new LocalTapExecutor(services, siblings, partialCounts, keys, reader, reactions, bans));
         LocalTapExecutor local = (LocalTapExecutor) shared.executor;
         return new OnNode(
-                shared, new SiblingForwarding(services, siblings, local), new TapsFromGateways(services, local));
+                shared,
+                new SiblingForwarding(services, siblings, local),
+                new TapsFromGateways(services, local, shared.bans));
     }
 
     public Services services() {
@@ -108,6 +112,10 @@ public final class SharedServices implements Feature {
 
     public Followers followers() {
         return followers;
+    }
+
+    public Bans bans() {
+        return bans;
     }
 
     public Admission admission() {
@@ -162,6 +170,7 @@ public final class SharedServices implements Feature {
     @Override
     public void close() {
         followers.close();
+        bans.close();
         admission.filter().close();
     }
 }

@@ -18,7 +18,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.wire.CellFrames;
 
 /** Executes the taps and writes that gateways send to this node. It is the counterpart of {@link RemoteTapExecutor}. */
-record TapsFromGateways(Services services, LocalTapExecutor taps) implements GatewayWrites {
+record TapsFromGateways(Services services, LocalTapExecutor taps, Bans bans) implements GatewayWrites {
     @Override
     public void tap(ForwardFrame call, Fence fence, ReplyChannel gateway) {
         String user = Query.checkedInternalId("user", call.getUser());
@@ -31,6 +31,9 @@ record TapsFromGateways(Services services, LocalTapExecutor taps) implements Gat
     @Override
     public void write(WriteCall call, Fence fence, ReplyChannel gateway) {
         TapRequest tap = ForwardedTaps.decode(CellFrames.key(call.getKey()), call.getTap(), 0, fence);
+        if (!call.hasDate() && !call.getBarrier()) {
+            bans.requireAllowed(tap);
+        }
         services.writes()
                 .submitBulk(pending(call, tap)
                         .replyTo(

@@ -53,17 +53,13 @@ public final class CommentCases {
                         cases.verdicts(ApiCase.of(
                                 "a verdict",
                                 "PUT",
-                                "/v1/admin/comments/{id}/status",
-                                "/v1/admin/comments/" + cases.top + "/status?post=p1")),
+                                "/v1/moderation/comments/{id}/status",
+                                "/v1/moderation/comments/" + cases.top + "/status?post=p1")),
                         cases.queue("/v1/moderation/queue"),
-                        cases.queue("/v1/admin/comments/queue"),
                         cases.review("/v1/moderation/comments/"),
-                        cases.review("/v1/admin/comments/"),
                         cases.recent("/v1/moderation/comments"),
-                        cases.recent("/v1/admin/comments"),
                         cases.appeals(),
                         cases.bans("/v1/moderation/bans"),
-                        cases.bans("/v1/admin/bans"),
                         cases.banned(),
                         cases.changes(),
                         settings(),
@@ -372,11 +368,22 @@ public final class CommentCases {
     private List<ApiCase> recent(String path) {
         return List.of(
                 ApiCase.of("no recent comments", "GET", path, path + "?author=u1&limit=1&cursor="),
+                ApiCase.of("no copies", "GET", path, path + "?text_key=abc"),
+                ApiCase.of("a reply with a hidden word", "GET", path, path)
+                        .after(CommentCases::ownedByAnn)
+                        .after(running -> running.send("PUT", "/v1/me/hidden-words", "ann", "{\"words\":[\"rude\"]}"))
+                        .after(written("u2", top))
+                        .after(running ->
+                                running.send("POST", UNDER_P1, "u3", "{\"text\":\"rude\",\"parent\":\"" + top + "\"}")),
                 ApiCase.of("an appealed comment of a banned user", "GET", path, path)
                         .after(written("u2", top))
                         .after(hidden())
                         .after(done("u2", "POST", top + "/appeal", "{\"reason\":\"a joke\"}"))
                         .after(ban("u2")));
+    }
+
+    private static void ownedByAnn(RunningNode running) {
+        running.send("PUT", "/v1/posts/p1/settings", "ann", "{\"author\":\"ann\",\"hide_count\":false}");
     }
 
     private List<ApiCase> appeals() {
@@ -409,7 +416,12 @@ public final class CommentCases {
                         .rejected(503, "outcome-unknown"),
                 ApiCase.of("the first of two bans", "GET", path, path + "?limit=1&cursor=")
                         .after(ban("u2"))
-                        .after(ban("u3")));
+                        .after(ban("u3")),
+                ApiCase.of("the settings of a banned user", "GET", "/v1/me/settings", "/v1/me/settings?user=u2")
+                        .after(running ->
+                                running.send("PUT", path + "/u2", "mod", "{\"until\":\"2100-01-01T00:00:00.000Z\"}")),
+                ApiCase.of("a page under a post with an author", "GET", COMMENTS, UNDER_P1)
+                        .after(CommentCases::ownedByAnn));
     }
 
     private List<ApiCase> changes() {

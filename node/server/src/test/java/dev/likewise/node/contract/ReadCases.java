@@ -24,7 +24,7 @@ final class ReadCases {
     private static final String SESSION = "Likewise-Session";
     private static final String WITH_ALL = "with=reactions,comments,relations,viewers";
     /** The cursors that continue the lists of {@link NodeFixtures#likedByThree} after u1 and after p2. */
-    private static final String LIKERS_CURSOR = new Cursor("test").encode("users in likes of p1", Ids.utf8("u1"));
+    private static final String LIKERS_CURSOR = cursorOfLongList("likes of p1");
 
     private static final String LIKES_CURSOR = "ATBRIMDyABAAcDK7c3GUHqopXA";
 
@@ -284,6 +284,11 @@ final class ReadCases {
                 Collections.nCopies(MemoryNode.SHARDS, new OriginPosition(0, (char) 0)));
         open.put(1L, Collections.nCopies(MemoryNode.SHARDS, new OriginPosition(1, (char) 0)));
         return feedCursor("changes", ClusterId.NONE, new ClusterPosition(open, new TreeSet<>(), 0).toBytes());
+    }
+
+    /** Returns the cursor after the user u1, in a list that is sorted by id. */
+    static String cursorOfLongList(String subject) {
+        return new Cursor("test").encode("users in " + subject, Ids.utf8("\1" + "\0".repeat(Long.BYTES) + "u1"));
     }
 
     private static List<ApiCase> lists() {

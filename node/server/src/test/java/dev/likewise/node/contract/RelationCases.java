@@ -95,7 +95,14 @@ final class RelationCases {
                         ofShares("GET", "/v1/relations/{relation}/{target}", ""))
                 .map(call -> call.named("shares at a node that is behind the session")
                         .with("Likewise-Session", NodeFixtures.AHEAD));
-        return Stream.of(Stream.of(ApiCase.of("the relations", "GET", "/v1/relations", "/v1/relations")), reads, behind)
+        return Stream.of(
+                        Stream.of(ApiCase.of("the relations", "GET", "/v1/relations", "/v1/relations")),
+                        reads,
+                        behind,
+                        Stream.of(ofShares(
+                                "GET",
+                                "/v1/relations/{relation}/{target}/users",
+                                page + ReadCases.cursorOfLongList("shares of p1"))))
                 .flatMap(cases -> cases)
                 .toList();
     }

@@ -44,7 +44,7 @@ class RoleMatrixTest {
     void start(@TempDir Path dir) throws IOException {
         Path file = Files.writeString(
                 dir.resolve("credentials"),
-                Stream.of(Role.values())
+                Role.ofCredentials().stream()
                         .map(role -> TestCredentials.line("a-" + role.label(), role.label(), token(role)))
                         .collect(Collectors.joining()));
         running = new RunningNode(TestSettings.with(
@@ -105,7 +105,7 @@ class RoleMatrixTest {
 
     @Test
     void eachRoleReachesExactlyTheRoutesThatDeclareIt() {
-        for (Role role : Role.values()) {
+        for (Role role : Role.ofCredentials()) {
             assertThat(allowedWith(Optional.of(token(role)), 403))
                     .as(role.label())
                     .isEqualTo(role == Role.ADMIN ? declaredFor(Role.values()) : declaredFor(role));
@@ -125,11 +125,11 @@ class RoleMatrixTest {
     }
 
     @Test
-    void theIdentityProviderGrantsOnlyModerationAndTheFeed() {
+    void theIdentityProviderGrantsOnlyTheFeed() {
         Map.of(
                         "admin operator metrics gateway moderator feed privacy users:act likes:batch inspect",
                                 declaredFor(),
-                        "moderate", declaredFor(Role.MODERATOR),
+                        "moderate", declaredFor(),
                         "events:read", declaredFor(Role.FEED))
                 .forEach((scopes, expected) -> assertThat(
                                 allowedWith(Optional.of(TestTokens.longLived("ann", scopes)), 403))

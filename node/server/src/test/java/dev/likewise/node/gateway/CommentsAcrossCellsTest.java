@@ -258,20 +258,18 @@ class CommentsAcrossCellsTest {
         }
         assertThat(app.status("/v1/moderation/comments/" + ids.get(1) + "?post=" + postIn("b", 0)))
                 .isEqualTo(503);
-        Client admin = new Client(gateway.adminAddress(), "");
-        String review = "/v1/admin/comments/" + ids.get(4);
-        admin.ok(
+        String review = "/v1/moderation/comments/" + ids.get(4);
+        app.ok(
                 "PUT",
                 review + "/status?post=" + postIn("c", 0),
                 "{\"status\":\"filtered\",\"version\":"
-                        + admin.get(review + "?post=" + postIn("c", 0)).required("version") + "}");
-        admin.ok("DELETE", "/v1/admin/bans/" + banned.get(0), "");
-        assertThat(admin.get("/v1/admin/comments/queue").findValuesAsText("id"))
+                        + app.get(review + "?post=" + postIn("c", 0)).required("version") + "}");
+        app.ok("DELETE", "/v1/moderation/bans/" + banned.get(0), "");
+        assertThat(app.get("/v1/moderation/queue").findValuesAsText("id"))
                 .containsExactly(ids.get(0), ids.get(5), ids.get(6));
-        assertThat(admin.get("/v1/admin/bans").findValuesAsText("user"))
+        assertThat(app.get("/v1/moderation/bans").findValuesAsText("user"))
                 .isNotEmpty()
                 .doesNotContain(banned.get(0));
-        assertThat(admin.status("/moderation")).isEqualTo(200);
     }
 
     @Test
@@ -291,17 +289,16 @@ class CommentsAcrossCellsTest {
                     "{\"text\":\"" + SPAM + "\",\"parent\":\"" + parent + "\",\"id\":\"" + id + "\"}");
         }
 
-        Client admin = new Client(gateway.adminAddress(), "");
         for (String post : posts) {
-            JsonNode review = admin.get("/v1/admin/comments/" + id + "?post=" + post);
+            JsonNode review = app.get("/v1/moderation/comments/" + id + "?post=" + post);
             assertThat(review.required("status").asText()).isEqualTo(posts.indexOf(post) < 2 ? "visible" : "pending");
-            admin.ok(
+            app.ok(
                     "PUT",
-                    "/v1/admin/comments/" + id + "/status?post=" + post,
+                    "/v1/moderation/comments/" + id + "/status?post=" + post,
                     "{\"status\":\"deleted\",\"version\":" + review.required("version") + "}");
         }
-        assertThat(admin.get("/v1/admin/comments/queue").required("comments")).isEmpty();
-        assertThat(admin.status("/v1/admin/comments/" + id)).isEqualTo(400);
+        assertThat(app.get("/v1/moderation/queue").required("comments")).isEmpty();
+        assertThat(app.status("/v1/moderation/comments/" + id)).isEqualTo(400);
     }
 
     @Test
@@ -351,8 +348,6 @@ class CommentsAcrossCellsTest {
 
         assertThat(direct.status(comments(post))).isEqualTo(421);
         assertThat(direct.status("/v1/moderation/queue")).isEqualTo(421);
-        assertThat(new Client(node.adminAddress(), "").status("/v1/admin/comments/queue"))
-                .isEqualTo(421);
         assertThat(direct.get("/v1/posts/" + post + "/likes?with=comments").toString())
                 .contains("unavailable")
                 .doesNotContain("rude");

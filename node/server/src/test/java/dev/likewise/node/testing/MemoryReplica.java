@@ -34,6 +34,7 @@ import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.Message;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -171,6 +172,16 @@ public final class MemoryReplica implements Writes, Reads, IdempotencyRecords, E
     @Override
     public Optional<String> rejection() {
         return node.accepted == SubmitResult.NOT_WRITABLE ? Optional.of("the disk is full") : Optional.empty();
+    }
+
+    @Override
+    public Map<Subject, PnVector> storedEntriesUnder(Relation relation, String post) {
+        return disk().storedEntriesUnder(relation, post);
+    }
+
+    @Override
+    public void derive(DerivedCounter counter) {
+        reads.derive(counter);
     }
 
     @Override

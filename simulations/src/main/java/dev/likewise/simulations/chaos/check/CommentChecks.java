@@ -126,13 +126,14 @@ final class CommentChecks {
                     .filter(comment -> !comment.isGone())
                     .toList();
             Set<CommentState> visible = visibleIn(listing, list.node());
+            long expected = visible.size() + visibleReplies(listing, list.node());
             verdict.require(
-                    list.count() == visible.size(),
+                    list.count() == expected,
                     "%s in %s: counts %d, but %d are visible",
                     listing,
                     list.node(),
                     list.count(),
-                    visible.size());
+                    expected);
             Set<String> wrong = new TreeSet<>();
             listed.stream().filter(one -> !visible.contains(one)).forEach(one -> wrong.add(one.id()));
             Set<CommentState> once = new HashSet<>(listed);
@@ -144,6 +145,19 @@ final class CommentChecks {
                     list.node(),
                     wrong.stream().findFirst().orElse("none, but a comment is listed twice"));
         }));
+    }
+
+    /** The count of a post includes the replies to its visible and deleted comments. */
+    private long visibleReplies(Listing listing, String node) {
+        return ids.getOrDefault(listing, List.of()).stream()
+                .flatMap(id -> finalComments.getOrDefault(id, List.of()).stream())
+                .filter(top -> top.node().equals(node)
+                        && Set.of(CommentState.VISIBLE, CommentState.DELETED)
+                                .contains(top.comment().status()))
+                .mapToLong(top -> visibleIn(
+                                new Listing(listing.post(), top.comment().id()), node)
+                        .size())
+                .sum();
     }
 
     private Set<CommentState> visibleIn(Listing listing, String node) {

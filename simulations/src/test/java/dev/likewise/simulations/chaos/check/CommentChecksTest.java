@@ -18,6 +18,7 @@ import dev.likewise.simulations.chaos.check.HistoryEvent.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -94,13 +95,24 @@ class CommentChecksTest {
     private void shows(String node, CommentState... comments) {
         rest.removeIf(entry -> entry instanceof FinalComment held && held.node().equals(node));
         Stream.of(comments).forEach(comment -> rest.add(new FinalComment(node, comment)));
+        boolean showsThread = Stream.of(comments)
+                .anyMatch(one ->
+                        one.id().equals("b") && Set.of("visible", "deleted").contains(one.status()));
+        long replies = Stream.of(comments)
+                .filter(one ->
+                        showsThread && one.id().equals("r") && one.status().equals("visible"))
+                .count();
         for (String parent : List.of("", "b")) {
             List<CommentState> listed = Stream.of(comments)
                     .filter(one -> one.id().equals("r") != parent.isEmpty())
                     .filter(one ->
                             one.status().equals("visible") || one.status().equals("deleted"))
                     .toList();
-            lists(node, parent, listed.stream().filter(one -> !one.isGone()).count(), listed);
+            lists(
+                    node,
+                    parent,
+                    listed.stream().filter(one -> !one.isGone()).count() + (parent.isEmpty() ? replies : 0),
+                    listed);
         }
     }
 
@@ -166,7 +178,7 @@ class CommentChecksTest {
 
     @Test
     void detectsAMissingDeletionMarker() {
-        lists("eu", "", 1, List.of(EDITED));
+        lists("eu", "", 2, List.of(EDITED));
         assertOnly(COMMENT_AGREEMENT, "b (deleted, '') against the end");
     }
 
@@ -188,8 +200,8 @@ class CommentChecksTest {
 
     @Test
     void detectsACountThatIncludesAHiddenComment() {
-        lists("eu", "", 2, List.of(EDITED, MARKER));
-        assertOnly(COMMENT_COUNTS, "p in eu: counts 2, but 1 are visible");
+        lists("eu", "", 3, List.of(EDITED, MARKER));
+        assertOnly(COMMENT_COUNTS, "p in eu: counts 3, but 2 are visible");
     }
 
     @Test
@@ -200,11 +212,11 @@ class CommentChecksTest {
 
     @Test
     void detectsAListThatIsWrongInAllRegions() {
-        NODES.forEach(node -> lists(node, "", 1, List.of(MARKER)));
+        NODES.forEach(node -> lists(node, "", 2, List.of(MARKER)));
         assertOnly(COMMENT_COUNTS, "first that differs: a");
-        NODES.forEach(node -> lists(node, "", 1, List.of(EDITED, MARKER, MODERATED)));
+        NODES.forEach(node -> lists(node, "", 2, List.of(EDITED, MARKER, MODERATED)));
         assertOnly(COMMENT_COUNTS, "first that differs: c");
-        NODES.forEach(node -> lists(node, "", 1, List.of(EDITED, EDITED, MARKER)));
+        NODES.forEach(node -> lists(node, "", 2, List.of(EDITED, EDITED, MARKER)));
         assertOnly(COMMENT_COUNTS, "listed twice");
     }
 
@@ -281,10 +293,10 @@ class CommentChecksTest {
     @Test
     void detectsADeletedCommentThatKeepsItsText() {
         CommentState telling = new CommentState("b", "deleted", "oops");
-        NODES.forEach(node -> lists(node, "", 1, List.of(EDITED, telling)));
+        NODES.forEach(node -> lists(node, "", 2, List.of(EDITED, telling)));
         assertOnly(DELETIONS, "still has its text");
         allShow(EDITED, telling, MODERATED, REPLY);
-        NODES.forEach(node -> lists(node, "", 1, List.of(EDITED, MARKER)));
+        NODES.forEach(node -> lists(node, "", 2, List.of(EDITED, MARKER)));
         assertOnly(DELETIONS, "still has its text");
     }
 

@@ -21,18 +21,22 @@ import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.ShardReadSnapshot;
 import dev.likewise.replication.store.ShardReadSnapshot.KeyedRegister;
+import dev.likewise.replication.store.ShardReadSnapshot.SubjectCounter;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,6 +48,7 @@ import java.util.stream.Stream;
 public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
     private static final Duration SYNC_WAIT = Duration.ofSeconds(5);
     private static final Duration SYNC_POLL = Duration.ofMillis(1);
+    private static final int COUNTERS_PER_READ = 64;
 
     private final ReplicaId self;
     private final ShardPlacement placement;
@@ -51,6 +56,9 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
     private final ShardViews views;
     private final Consumer<CountWatch> setWatch;
     private final EngineCounters counters;
+
+    /** {@code null} if there is none. */
+    private volatile DerivedCounter derived;
 
     NodeReads(
             ReplicaId self,
@@ -69,7 +77,24 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
 
     @Override
     public void watch(CountWatch watch) {
-        setWatch.accept(watch);
+        // This comes last, so that the derived counter has learned of the change before a listener reads it.
+        setWatch.accept(watch.and(new CountWatch() {
+            @Override
+            public void changed(Subject subject) {
+                DerivedCounter counter = derived;
+                if (counter != null && counter.dependsOn(subject.relation())) {
+                    watch.changed(new Subject(counter.relation(), subject.ownerId()));
+                }
+            }
+
+            @Override
+            public void changedAll() {}
+        }));
+    }
+
+    @Override
+    public void derive(DerivedCounter counter) {
+        derived = counter;
     }
 
     @Override
@@ -83,6 +108,10 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
     }
 
     private PnVector published(Subject subject, boolean mayBlock) {
+        DerivedCounter counter = derived;
+        if (counter != null && counter.relation() == subject.relation()) {
+            return counter.entries(subject, mayBlock);
+        }
         Generation generation = recovery.current();
         PnVector sum = PnVector.EMPTY;
         for (int shard : placement.shardsOf(subject)) {
@@ -193,6 +222,33 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
     @Override
     public PnVector storedEntries(Subject subject) {
         return fromShardsOf(subject, shard -> shard.counterEntries(subject)).reduce(PnVector.EMPTY, PnVector::sum);
+    }
+
+    @Override
+    public Map<Subject, PnVector> storedEntriesUnder(Relation relation, String post) {
+        // No comment has an id that sorts before this one.
+        Subject start = Subject.ofComment(relation, post, " ");
+        return fromShardsOf(start, shard -> countersAfter(start, shard))
+                .flatMap(List::stream)
+                .collect(Collectors.toMap(SubjectCounter::subject, SubjectCounter::counterEntries, PnVector::sum));
+    }
+
+    /** Returns the counters whose subjects have the same relation and post as the given one. */
+    private static List<SubjectCounter> countersAfter(Subject start, ShardReader shard) {
+        List<SubjectCounter> found = new ArrayList<>();
+        try (ShardReadSnapshot snapshot = shard.readSnapshot()) {
+            List<SubjectCounter> page;
+            do {
+                Subject last =
+                        found.isEmpty() ? start : found.get(found.size() - 1).subject();
+                page = snapshot.counterEntries(Optional.of(last), COUNTERS_PER_READ).stream()
+                        .takeWhile(row -> row.subject().relation() == start.relation()
+                                && row.subject().ownerId().equals(start.ownerId()))
+                        .toList();
+                found.addAll(page);
+            } while (page.size() == COUNTERS_PER_READ);
+        }
+        return found;
     }
 
     private <T> Stream<T> fromShardsOf(Subject subject, Function<ShardReader, T> reader) {

@@ -72,6 +72,9 @@ final class AuthorRoutes {
                     releasing -> services.pool().run(releasing, () -> {
                         if (pin) {
                             requirePinnable(discussion, id);
+                            if (discussion.isViewerPostAuthor()) {
+                                admission.requireNotBanned(exchange, discussion.viewer());
+                            }
                         }
                         List<RegisterUpdate> writes = pin
                                 ? new CommentWrites(discussion).pin(id)

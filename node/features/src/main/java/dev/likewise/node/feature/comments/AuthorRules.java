@@ -9,7 +9,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.text.Phrases;
-import java.util.Optional;
 
 /** Determines a comment's status from blocks, and from the hidden words and restrictions of the post's author. Thread-safe. */
 public final class AuthorRules {
@@ -44,7 +43,7 @@ public final class AuthorRules {
         if (discussion.isViewerPostAuthor()) {
             return CommentStatus.VISIBLE;
         }
-        if (hiddenWords(discussion).filter(hidden -> hidden.occurIn(text)).isPresent()) {
+        if (hasHiddenWord(discussion, text)) {
             return CommentStatus.FILTERED;
         }
         return discussion.policy().approveFirst() || isRestricted(discussion)
@@ -52,12 +51,15 @@ public final class AuthorRules {
                 : CommentStatus.VISIBLE;
     }
 
-    private Optional<Phrases> hiddenWords(Discussion discussion) {
+    /** Returns whether a text has a word that the post's author hides. Blocks on disk I/O. */
+    boolean hasHiddenWord(Discussion discussion, String text) {
         return discussion
                 .author()
                 .map(user -> discussion.reader().register(wordsKey(user)))
                 .filter(LwwRegister::present)
-                .map(register -> words.get(register.body(), body -> new Phrases(HiddenWords.fromBody(body))));
+                .map(register -> words.get(register.body(), body -> new Phrases(HiddenWords.fromBody(body))))
+                .filter(hidden -> hidden.occurIn(text))
+                .isPresent();
     }
 
     private static boolean isRestricted(Discussion discussion) {

@@ -12,6 +12,7 @@ import dev.likewise.node.host.Services;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.service.Ban;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.service.Responses;

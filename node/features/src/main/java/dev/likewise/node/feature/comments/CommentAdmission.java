@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Comment.HoldReason;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -15,15 +16,12 @@ import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.feature.comments.PostPolicy.WhoComments;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.service.Ban;
+import dev.likewise.node.service.Bans;
 import dev.likewise.node.service.FilterHook;
-import dev.likewise.node.service.FilterHook.FilterVerdict;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.replication.proto.CommentCharge;
-import java.time.Clock;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -36,11 +34,7 @@ import java.util.function.Supplier;
 final class CommentAdmission {
     private static final int KILOBYTE = 1_000;
 
-    private static final DateTimeFormatter BAN_END = DateTimeFormatter.ofPattern(
-                    "d MMMM uuuu, HH:mm 'UTC'", Locale.ENGLISH)
-            .withZone(ZoneOffset.UTC);
-
-    private final Clock clock;
+    private final Bans bans;
     private final CommentLimits limits;
     private final FilterHook filter;
     private final ObjIntConsumer<String> userWordsLimit;
@@ -49,7 +43,7 @@ final class CommentAdmission {
 
     CommentAdmission(SharedServices shared, EnumCounters<CommentEvent> events) {
         CommentSettings settings = shared.services().settings().comments();
-        this.clock = shared.services().clock();
+        this.bans = shared.bans();
         this.limits = new CommentLimits(shared.services());
         this.filter = shared.admission().filter();
         RateLimits rates = shared.services().rates();
@@ -68,15 +62,11 @@ final class CommentAdmission {
      * @throws ServiceException 403 if the user is banned
      */
     void requireNotBanned(Exchange exchange, String user) {
-        Optional<Ban> ban = Ban.inEffect(exchange.reader().register(Ban.key(user)), clock.instant());
+        Optional<Ban> ban = bans.read(exchange.reader(), user);
         if (ban.isPresent()) {
             exchange.resolve();
             events.count(CommentEvent.CLOSED);
-            String end = ban.get()
-                    .until()
-                    .map(time -> " until " + BAN_END.format(time))
-                    .orElse("");
-            throw new ServiceException(ErrorCode.BANNED, "You are banned from comments" + end + ".");
+            throw ban.get().rejection();
         }
     }
 
@@ -107,6 +97,7 @@ final class CommentAdmission {
      *
      * @param postAuthor empty if the post has no author
      * @param key the register of the comment
+     * @param replyTo see {@link Comment#replyTo}
      * @param follows tests whether the user follows an author
      * @param status computes the status under the rules of the post's author; may block
      */
@@ -115,6 +106,7 @@ final class CommentAdmission {
             Optional<String> postAuthor,
             PostPolicy policy,
             RegisterKey key,
+            String replyTo,
             String text,
             Predicate<String> follows,
             Supplier<CommentStatus> status) {}
@@ -133,15 +125,16 @@ final class CommentAdmission {
     /**
      * Admits a comment by the caller. Blocks on disk I/O, but does not wait for the filter.
      *
-     * @param admitted receives the comment's status
+     * @param admitted receives the comment, with its status
      */
-    void admitText(
-            Request request, Exchange exchange, Draft draft, Requester requester, Consumer<CommentStatus> admitted) {
+    void admitText(Request request, Exchange exchange, Draft draft, Requester requester, Consumer<Comment> admitted) {
         String user = request.caller().user();
         requireNotBanned(exchange, user);
         requireOpen(exchange, draft, user);
         CommentStatus byRules = draft.status().get();
-        CommentStatus status = charge(exchange, draft, user) ? CommentStatus.PENDING : byRules;
+        boolean isDuplicate = charge(exchange, draft, user);
+        Comment passed = CommentText.comment(byRules, user, draft.text(), draft.replyTo());
+        Comment comment = isDuplicate ? passed.held(HoldReason.REPEATED_TEXT) : passed;
         Subject subject = draft.key().subject();
         FilterRequest payload = new FilterRequest(
                 "comment",
@@ -151,12 +144,12 @@ final class CommentAdmission {
                 user,
                 draft.text(),
                 Comment.versionOf(draft.text()),
-                status.label());
+                comment.status().label());
         filter.checkComment(
                 request,
                 payload,
                 requester,
-                verdict -> admitted.accept(verdict == FilterVerdict.HOLD ? CommentStatus.PENDING : status));
+                hold -> admitted.accept(isDuplicate || hold == HoldReason.NONE ? comment : comment.held(hold)));
     }
 
     /** Returns whether the text is a duplicate. Authors may thank every commenter under their own posts with the same words. */

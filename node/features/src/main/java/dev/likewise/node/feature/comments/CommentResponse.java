@@ -68,7 +68,7 @@ public record CommentResponse(
                         .map(Instant::ofEpochMilli),
                 discussion.isWrittenByViewer(row) ? row.status().apparent() : row.status(),
                 comment.locked(),
-                discussion.isWrittenByViewer(row) ? discussion.appealState(row) : Optional.empty(),
+                discussion.isWrittenByViewer(row) ? discussion.offeredAppeal(row) : Optional.empty(),
                 like.flatMap(own -> discussion.likeCount(likes, own)),
                 discussion.viewer() == null ? Optional.empty() : like.map(SessionOverlay::liked),
                 row.isReply() ? 0 : discussion.count(row.subjectIn(Relation.REPLY)),

@@ -18,13 +18,9 @@ import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.RouteSpec.BodyMode;
 import io.netty.handler.codec.http.HttpMethod;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The public routes of comments, in the order of the documentation. A node handles them, and a gateway relays them. */
@@ -50,6 +46,7 @@ public enum CommentRoute {
     LIST_QUEUE(GET, "/v1/moderation/queue", IGNORED, Role.MODERATOR),
     LIST_RECENT(GET, "/v1/moderation/comments", IGNORED, Role.MODERATOR),
     REVIEW(GET, "/v1/moderation/comments/{id}", IGNORED, Role.MODERATOR),
+    DECIDE(PUT, "/v1/moderation/comments/{id}/status", JSON, Role.MODERATOR),
     LIST_BANS(GET, "/v1/moderation/bans", IGNORED, Role.MODERATOR),
     BAN(PUT, "/v1/moderation/bans/{account}", JSON, Role.MODERATOR),
     LIFT_BAN(DELETE, "/v1/moderation/bans/{account}", NONE, Role.MODERATOR);
@@ -107,28 +104,5 @@ public enum CommentRoute {
         return request.hasPath("post")
                 ? request.pathId("post")
                 : request.query().id("post");
-    }
-
-    /** Returns the path of this route with these values for its parameters. */
-    public String path(String... ids) {
-        Iterator<String> values = List.of(ids).iterator();
-        return Pattern.compile("\\{\\w+}")
-                .matcher(template)
-                .replaceAll(parameter ->
-                        URLEncoder.encode(values.next(), StandardCharsets.UTF_8).replace("+", "%20"));
-    }
-
-    /** Returns the routes of the admin port. Its {@link #SET_STATUS} has the post in the query, like {@link #REVIEW}. */
-    public static List<RouteSpec> adminTable(Function<CommentRoute, Route> handlers) {
-        return Stream.of(
-                        RouteSpec.get("/v1/admin/comments/queue", handlers.apply(LIST_QUEUE)),
-                        RouteSpec.get("/v1/admin/comments", handlers.apply(LIST_RECENT)),
-                        RouteSpec.get("/v1/admin/comments/{id}", handlers.apply(REVIEW)),
-                        RouteSpec.get("/v1/admin/bans", handlers.apply(LIST_BANS)),
-                        RouteSpec.changeWithBody(PUT, "/v1/admin/bans/{account}", handlers.apply(BAN)),
-                        RouteSpec.change(DELETE, "/v1/admin/bans/{account}", handlers.apply(LIFT_BAN)),
-                        RouteSpec.changeWithBody(PUT, "/v1/admin/comments/{id}/status", handlers.apply(SET_STATUS)))
-                .map(spec -> spec.allow(Role.MODERATOR))
-                .toList();
     }
 }

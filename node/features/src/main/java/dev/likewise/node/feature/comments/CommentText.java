@@ -1,8 +1,11 @@
 package dev.likewise.node.feature.comments;
 
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Comment.HoldReason;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ServiceException;
+import dev.likewise.node.text.Fingerprint;
 import dev.likewise.node.text.UnicodeText;
 
 /** Validates the text of comments, reports and hidden words. */
@@ -42,5 +45,10 @@ public final class CommentText {
             throw ServiceException.field(field, field + ": empty (expected: at least one visible character)");
         }
         return text;
+    }
+
+    /** Returns a new comment with its {@link Comment#textKey}. Must not run on an event loop. */
+    public static Comment comment(CommentStatus status, String author, String text, String replyTo) {
+        return new Comment(status, author, text, replyTo, 0, false, HoldReason.NONE, Fingerprint.keyOf(text));
     }
 }

@@ -34,16 +34,19 @@ public record CommentWrites(Discussion discussion) {
                 id);
     }
 
+    /** Returns the {@link Comment#replyTo} of a new comment. */
+    public static String replyTo(Optional<CommentRow> parent) {
+        return parent.filter(CommentRow::isReply).map(CommentRow::id).orElse("");
+    }
+
     /** Adds a comment unless its key already has a register. */
-    public RegisterUpdate add(String id, Optional<CommentRow> parent, String text, CommentStatus status) {
-        String replyTo = parent.filter(CommentRow::isReply).map(CommentRow::id).orElse("");
-        Comment comment = new Comment(status, discussion.viewer(), text, replyTo, 0);
+    public RegisterUpdate add(String id, Optional<CommentRow> parent, Comment comment) {
         return RegisterUpdate.change(keyOf(id, parent), comment.add(Comment.timeIn(id)));
     }
 
     /** Edits a comment if it still appears visible, since a moderator may hide it after the caller's check. */
-    public RegisterUpdate edit(CommentRow row, String text, CommentStatus status) {
-        RegisterMutator edit = Comment.edit(discussion.viewer(), text, status);
+    public RegisterUpdate edit(CommentRow row, Comment edited) {
+        RegisterMutator edit = edited.edit();
         return RegisterUpdate.change(
                 row.key(),
                 (old, stamp) -> old.kind() == CommentStatus.VISIBLE.kind() || old.kind() == CommentStatus.BLOCKED.kind()

@@ -47,6 +47,7 @@ public final class CommentsFeature implements Feature, PostExtra {
     private final Services services;
     private final EnumCounters<CommentEvent> events = new EnumCounters<>(CommentEvent.class);
     private final Rankings rankings;
+    private final CommentCounts counts;
     private final PageRoutes pages;
     private final WriteRoutes writes;
     private final ModerationRoutes moderation;
@@ -63,7 +64,11 @@ public final class CommentsFeature implements Feature, PostExtra {
         CommentAdmission admission = new CommentAdmission(shared, events);
         AuthorRules rules = new AuthorRules();
         rankings = new Rankings(shared.reader(), services.reads(), services.supervisor());
-        pages = new PageRoutes(shared, rankings);
+        counts = new CommentCounts(shared.reader(), self);
+        if (services.settings().features().has(FeatureName.COMMENTS)) {
+            services.reads().derive(counts);
+        }
+        pages = new PageRoutes(shared, rankings, counts);
         writes = new WriteRoutes(
                 shared,
                 admission,
@@ -73,7 +78,7 @@ public final class CommentsFeature implements Feature, PostExtra {
                 idempotencyRecords,
                 services.settings().comments().editMillis());
         moderation = new ModerationRoutes(shared, admission, events, rules);
-        reviews = new ReviewRoutes(shared);
+        reviews = new ReviewRoutes(shared, rules);
         bans = new BanRoutes(shared);
         cursors = new Cursor(services.view().cursorScope());
         authors = new AuthorRoutes(shared, admission);
@@ -98,7 +103,7 @@ public final class CommentsFeature implements Feature, PostExtra {
             case LIKE, UNLIKE -> writes::like;
             case PIN, UNPIN -> authors::pin;
             case REPORT -> moderation::report;
-            case SET_STATUS -> moderation::setStatus;
+            case SET_STATUS, DECIDE -> moderation::setStatus;
             case APPEAL -> moderation::appeal;
             case READ_SETTINGS -> authors::getPolicy;
             case WRITE_SETTINGS -> authors::putPolicy;
@@ -125,13 +130,6 @@ public final class CommentsFeature implements Feature, PostExtra {
     @Override
     public List<RouteSpec> routes() {
         return CommentRoute.table(this::route).stream()
-                .map(services::afterInitialSync)
-                .toList();
-    }
-
-    @Override
-    public List<RouteSpec> adminRoutes() {
-        return CommentRoute.adminTable(this::route).stream()
                 .map(services::afterInitialSync)
                 .toList();
     }
@@ -187,7 +185,7 @@ public final class CommentsFeature implements Feature, PostExtra {
 
     @Override
     public Optional<CountWatch> countWatch() {
-        return Optional.of(rankings);
+        return Optional.of(rankings.and(counts).and(shared.bans()));
     }
 
     @Override
@@ -199,6 +197,7 @@ public final class CommentsFeature implements Feature, PostExtra {
     @Override
     public void start(HttpServer publicPort) {
         rankings.start();
+        shared.bans().start();
     }
 
     @Override

@@ -21,6 +21,7 @@ import dev.likewise.replication.store.UnreadableRowException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -118,6 +119,8 @@ public final class Discussion {
     private Boolean hidesCounts;
     private List<ElementRow> ownTexts;
 
+    private BooleanSupplier isViewerBanned = () -> false;
+
     /** @param viewer {@code null} for an anonymous read */
     public Discussion(RegisterReader reader, String post, String viewer, Session session) {
         this.reader = reader;
@@ -159,6 +162,11 @@ public final class Discussion {
     /** Supplies the post's author, so that it need not be read. */
     void setAuthor(Optional<String> known) {
         author = known;
+    }
+
+    /** Supplies the test of whether the viewer is banned, which may read. */
+    void setBanCheck(BooleanSupplier check) {
+        isViewerBanned = check;
     }
 
     /** Returns whether the viewer is the post's author. */
@@ -210,6 +218,13 @@ public final class Discussion {
                 .map(parent -> parent.comment().author());
     }
 
+    /** Returns the comment or reply that a reply responds to, regardless of visibility. */
+    Optional<CommentRow> answered(CommentRow row) {
+        return row.isReply()
+                ? replyIn(row.key().subject(), row.comment().replyTo()).or(() -> findTopLevel(row.threadId()))
+                : Optional.empty();
+    }
+
     /** Returns the number of visible comments of a subject, including those that only appear visible to the viewer. */
     long count(Subject subject) {
         return reader.counterEntries(subject).count(CommentStatus.VISIBLE.kind())
@@ -218,7 +233,23 @@ public final class Discussion {
 
     /** Returns the viewer's comments in a subject that have the status {@link CommentStatus#BLOCKED}. */
     Stream<CommentRow> ownBlocked(Subject subject) {
-        if (viewer == null || reader.counterEntries(subject).count(CommentStatus.BLOCKED.kind()) == 0) {
+        return reader.counterEntries(subject).count(CommentStatus.BLOCKED.kind()) == 0
+                ? Stream.empty()
+                : ownBlocked(subject::equals);
+    }
+
+    /** Like {@link #ownBlocked(Subject)}, for the replies that would count for the post if they were visible. */
+    Stream<CommentRow> ownBlockedReplies() {
+        return ownBlocked(subject -> subject.relation() == Relation.REPLY
+                        && subject.ownerId().equals(post))
+                .filter(reply -> findTopLevel(reply.threadId())
+                        .filter(top -> top.status().apparent() == CommentStatus.VISIBLE
+                                || (top.status() == CommentStatus.DELETED && policy().leavesMarkers()))
+                        .isPresent());
+    }
+
+    private Stream<CommentRow> ownBlocked(Predicate<Subject> subjects) {
+        if (viewer == null) {
             return Stream.empty();
         }
         if (ownTexts == null) {
@@ -226,7 +257,7 @@ public final class Discussion {
         }
         return ownTexts.stream()
                 .map(ElementRow::key)
-                .filter(key -> key.subject().equals(subject))
+                .filter(key -> subjects.test(key.subject()))
                 .flatMap(key -> at(key).stream())
                 .filter(row -> row.status() == CommentStatus.BLOCKED);
     }
@@ -359,6 +390,13 @@ public final class Discussion {
         boolean isQueued = !reader.elementsAfter(row.subjectIn(Relation.REPORTED_TEXT), "", 1)
                 .isEmpty();
         return Optional.of(isQueued ? AppealState.PENDING : AppealState.REJECTED);
+    }
+
+    /** Returns the state of an appeal as the comment's author sees it. A banned user is not offered one. */
+    Optional<AppealState> offeredAppeal(CommentRow row) {
+        return appealState(row)
+                .filter(state -> state != AppealState.AVAILABLE
+                        || !reader.ifAvailable(isViewerBanned::getAsBoolean).orElse(false));
     }
 
     /** Returns whether a row is listed for the viewer on a page of its own subject. */

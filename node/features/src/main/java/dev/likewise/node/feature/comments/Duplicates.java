@@ -10,11 +10,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
- * Recognizes a text that this node has recently seen, with small variations, under many posts (ADR 0068). It keeps only
+ * Recognizes a text that this node has recently seen, with small variations, in many places (ADR 0068). It keeps only
  * hashes, in a ring of fixed size. Thread-safe; must not run on an event loop.
  *
  * <p>Many people independently write the same greeting, so similarity alone proves nothing. The longer a text is, the
- * less likely that is, and a shorter one suffices if it advertises something or one user repeats it.
+ * less likely that is, and a shorter one suffices if it advertises something or one user repeats it. Under
+ * one post, the same words are normal, so there the copies of different users count only if they advertise the same thing.
  */
 final class Duplicates {
     static final Duration WINDOW = Duration.ofMinutes(10);
@@ -48,15 +49,15 @@ final class Duplicates {
     private final Fingerprint.Table texts = new Fingerprint.Table(REMEMBERED_MAX);
     private final AtomicInteger added = new AtomicInteger();
 
-    /** @param postsMax under how many posts a text may appear within the {@link #WINDOW}; 0 for any number */
+    /** @param postsMax in how many places a text may appear within the {@link #WINDOW}; 0 for any number */
     Duplicates(int postsMax, LongSupplier nanos) {
         this.postsMax = postsMax;
         this.nanos = nanos;
     }
 
     /**
-     * Remembers a text, and returns whether it has already appeared under the maximum number of other posts. Each of the
-     * user's own copies under the same post counts as one more.
+     * Remembers a text, and returns whether it has already appeared in the maximum number of places. Each other post is
+     * one place, and so is each copy under the same post.
      *
      * @param comment the comment's id, so that a retry or an edit is not a copy
      */
@@ -86,7 +87,7 @@ final class Duplicates {
                 continue;
             }
             boolean isElsewhere = seen.postHash != fresh.postHash;
-            if ((isElsewhere || seen.userHash == fresh.userHash)
+            if ((isElsewhere || seen.userHash == fresh.userHash || fresh.text.sharesDestinationWith(seen.text))
                     && fresh.repeats(seen)
                     && places.add(isElsewhere ? seen.postHash : seen.commentHash)
                     && places.size() == postsMax) {

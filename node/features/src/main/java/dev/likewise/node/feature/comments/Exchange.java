@@ -66,7 +66,9 @@ final class Exchange implements Responder, Requester.Delegating {
     }
 
     Discussion discussion(String post, String viewer) {
-        return new Discussion(reader, post, viewer, SessionToken.of(request, viewer));
+        Discussion discussion = new Discussion(reader, post, viewer, SessionToken.of(request, viewer));
+        discussion.setBanCheck(() -> shared.bans().read(reader, viewer).isPresent());
+        return discussion;
     }
 
     /**

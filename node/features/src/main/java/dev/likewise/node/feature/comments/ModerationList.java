@@ -25,9 +25,11 @@ import java.util.Optional;
  *
  * @param route one for which {@link CommentRoute#isModerationList} is true
  * @param author restricts the recent comments to one user's
+ * @param textKey restricts the recent comments to the copies of one text
  * @param after the position at which the previous page ended
  */
-public record ModerationList(CommentRoute route, Optional<String> author, Optional<Position> after, int limit) {
+public record ModerationList(
+        CommentRoute route, Optional<String> author, Optional<String> textKey, Optional<Position> after, int limit) {
     private static final int LIMIT_DEFAULT = 20;
 
     /** A page ends early once it has this size, because each comment may come with several reported texts. */
@@ -69,20 +71,28 @@ public record ModerationList(CommentRoute route, Optional<String> author, Option
 
     /** @throws ServiceException 400 if a parameter is invalid */
     public static ModerationList of(CommentRoute route, Request request, Cursor cursors) {
-        Optional<String> author =
-                route == CommentRoute.LIST_RECENT && request.query().text("author") != null
-                        ? Optional.of(request.query().id("author"))
-                        : Optional.empty();
+        Optional<String> author = filter(route, request, "author");
+        Optional<String> textKey = filter(route, request, "text_key");
+        if (author.isPresent() && textKey.isPresent()) {
+            throw ServiceException.field("text_key", "text_key: together with author (expected: one of them)");
+        }
         int limit = Cursor.limit(request, LIMIT_DEFAULT, PageRoutes.LIMIT_MAX);
         return new ModerationList(
                 route,
                 author,
-                cursors.of(request, name(route, author), in -> new Position(in.getLong(), Cursor.id(in))),
+                textKey,
+                cursors.of(request, name(route, author, textKey), in -> new Position(in.getLong(), Cursor.id(in))),
                 limit);
     }
 
-    private static String name(CommentRoute route, Optional<String> author) {
-        return route + " " + author.orElse("");
+    private static Optional<String> filter(CommentRoute route, Request request, String name) {
+        return route == CommentRoute.LIST_RECENT && request.query().text(name) != null
+                ? Optional.of(request.query().id(name))
+                : Optional.empty();
+    }
+
+    private static String name(CommentRoute route, Optional<String> author, Optional<String> textKey) {
+        return route + " " + author.orElse("") + textKey.map(key -> "\n" + key).orElse("");
     }
 
     /** Returns whether a page with this many entries and characters takes another entry. */
@@ -117,7 +127,7 @@ public record ModerationList(CommentRoute route, Optional<String> author, Option
         }
         Map<String, Object> body = new LinkedHashMap<>();
         body.put(route == CommentRoute.LIST_BANS ? "bans" : "comments", page);
-        body.put("next_cursor", next.map(last -> cursors.encode(name(route, author), last.toBytes())));
+        body.put("next_cursor", next.map(last -> cursors.encode(name(route, author, textKey), last.toBytes())));
         if (!missingCells.isEmpty()) {
             body.put("missing_cells", missingCells);
         }

@@ -143,7 +143,6 @@ final class ModerationRoutes {
 
     /** {@code PUT /v1/posts/{post}/comments/{id}/status}: by a moderator, or an approval by the post's author. */
     void setStatus(Request request, Exchange exchange) {
-
         Discussion discussion = exchange.discussion(request.caller().user());
         String id = CommentRequests.id(request);
         Verdict verdict = Verdict.parse(request);
@@ -174,6 +173,7 @@ final class ModerationRoutes {
     private void approve(Request request, Exchange exchange, Discussion discussion, String id, Verdict verdict) {
         CommentRow before = discussion.require(id, discussion::canSeeUndeleted);
         discussion.prepareResponse(before);
+        admission.requireNotBanned(exchange, discussion.viewer());
         RegisterUpdate approval = RegisterUpdate.change(
                 before.key(), Comment.approve(verdict.version().orElseThrow()));
         exchange.writer().write(request, exchange, List.of(approval), result -> {

@@ -1,5 +1,8 @@
 package dev.likewise.node.feature.comments;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
@@ -15,12 +18,14 @@ import dev.likewise.node.http.server.Cursor;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.replication.store.ShardReader.PresentElement;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,6 +68,7 @@ final class PageRoutes {
     private final SharedServices shared;
     private final Services services;
     private final Rankings rankings;
+    private final CommentCounts counts;
     private final Cursor cursors;
 
     /**
@@ -99,15 +105,19 @@ final class PageRoutes {
         }
     }
 
+    /** @param postAuthor with the settings, this saves a page two requests for each discussion that it shows */
     private record PageResponse(
             String post,
+            @JsonInclude(NON_ABSENT) Optional<String> postAuthor,
+            PostPolicy settings,
             long count,
             List<CommentResponse> comments,
             Optional<String> nextCursor,
             Optional<Instant> asOf,
             Set<String> behind) {}
 
-    PageRoutes(SharedServices shared, Rankings rankings) {
+    PageRoutes(SharedServices shared, Rankings rankings, CommentCounts counts) {
+        this.counts = counts;
         this.shared = shared;
         this.services = shared.services();
         this.rankings = rankings;
@@ -122,8 +132,9 @@ final class PageRoutes {
             throw ServiceException.field("sort", "sort: unknown value (expected: top, new, old)");
         }
         int limit = Cursor.limit(request, COMMENTS_PER_PAGE, LIMIT_MAX);
-        Set<String> follows =
-                request.query().has("follows") ? Set.copyOf(request.query().ids("follows", FOLLOWS_MAX)) : Set.of();
+        Optional<Set<String>> follows = request.query().has("follows")
+                ? Optional.of(Set.copyOf(request.query().ids("follows", FOLLOWS_MAX)))
+                : Optional.empty();
         Subject subject = Subject.comments(discussion.post());
         String list = sort + " comments " + discussion.post();
         Optional<Position> cursor = cursors.of(request, list, Position::read);
@@ -203,7 +214,9 @@ final class PageRoutes {
             Freshness freshness) {
         PageResponse page = new PageResponse(
                 discussion.post(),
-                discussion.count(subject),
+                discussion.author(),
+                discussion.policy(),
+                subject.relation() == Relation.REPLY ? discussion.count(subject) : total(discussion),
                 CommentResponse.of(discussion, rows),
                 next.map(position -> cursors.encode(list, position.toBytes())),
                 freshness.knownAsOf(),
@@ -213,11 +226,23 @@ final class PageRoutes {
                 : CommentRequests.forViewer(HttpResponseStatus.OK, page, discussion, discussion.session());
     }
 
+    /** Returns the number of comments and replies under a post, including those that only appear visible to the viewer. */
+    private long total(Discussion discussion) {
+        String post = discussion.post();
+        return counts.entries(new Subject(Relation.DISCUSSION, post), true).count()
+                + discussion.ownBlocked(Subject.comments(post)).count()
+                + (discussion.viewer() != null && counts.repliesUnder(post).blocked() > 0
+                        ? discussion.ownBlockedReplies().count()
+                        : 0);
+    }
+
     /**
      * Returns the first page: the pins, the viewer's own comments, and then the best of the cached ranking and the
      * newest comments.
+     *
+     * @param namedFollows the users whom the viewer follows, if the request names them
      */
-    private List<CommentRow> ranked(Discussion discussion, int limit, Set<String> follows) {
+    private List<CommentRow> ranked(Discussion discussion, int limit, Optional<Set<String>> namedFollows) {
         Subject subject = Subject.comments(discussion.post());
         if (shared.reader().counterEntries(subject).isEmpty()) {
             return List.of();
@@ -231,6 +256,7 @@ final class PageRoutes {
             newest.put(row.id(), row);
             entries.compute(row.id(), (id, known) -> rankings.score(row, known != null && known.authorReplied()));
         }
+        Set<String> follows = namedFollows.orElseGet(() -> followedAmong(entries.values(), discussion, limit));
         Stream<String> best = entries.values().stream()
                 .map(entry -> follows.contains(entry.author())
                         ? new Entry(entry.id(), entry.author(), entry.authorReplied(), entry.score() + FOLLOWED_BONUS)
@@ -254,6 +280,26 @@ final class PageRoutes {
                 id -> Optional.ofNullable(newest.get(id))
                         .or(() -> discussion.findTopLevel(id).filter(discussion::isListed)));
         return List.copyOf(page.values());
+    }
+
+    /** Looks up which authors the viewer follows, for the comments that the bonus could bring onto the page. */
+    private Set<String> followedAmong(Collection<Entry> entries, Discussion discussion, int limit) {
+        String viewer = discussion.viewer();
+        if (viewer == null || entries.size() < 2 || shared.relations().follows().isEmpty()) {
+            return Set.of();
+        }
+        List<Entry> sorted = entries.stream().sorted(Entry.BEST_FIRST).toList();
+        double lowest = sorted.get(Math.min(limit, sorted.size()) - 1).score() - FOLLOWED_BONUS;
+        RegisterReader reader = discussion.reader();
+        // The page is more important than its order, so it does without the viewer's cell.
+        return reader.ifAvailable(() -> sorted.stream()
+                        .takeWhile(entry -> entry.score() >= lowest)
+                        .map(Entry::author)
+                        .distinct()
+                        .filter(author ->
+                                !author.isEmpty() && shared.relations().isFollower(reader, viewer, author))
+                        .collect(Collectors.toSet()))
+                .orElse(Set.of());
     }
 
     private Stream<String> recentOwn(Discussion discussion) {
@@ -297,8 +343,7 @@ final class PageRoutes {
     byte[] preview(Discussion discussion) {
         String post = discussion.post();
         Subject subject = Subject.comments(post);
-        long count = discussion.count(subject);
-        int wanted = (int) Math.min(count, PREVIEW_SIZE);
+        int wanted = (int) Math.min(discussion.count(subject), PREVIEW_SIZE);
         Map<String, CommentRow> page = new LinkedHashMap<>();
         if (wanted > 0) {
             discussion.setAuthor(rankings.authorOf(post));
@@ -312,7 +357,7 @@ final class PageRoutes {
                     .map(PresentElement::element);
             fill(page, wanted, newest, id -> visible(discussion, id));
         }
-        return Ids.utf8(",\"comment_count\":" + count + ",\"comments\":"
+        return Ids.utf8(",\"comment_count\":" + total(discussion) + ",\"comments\":"
                 + Json.text(CommentResponse.of(discussion, page.values())));
     }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.comments;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.RegisterKey;
@@ -48,6 +49,11 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
         return new ReviewList(reader, Relation.WROTE, user);
     }
 
+    /** Returns the comments with a {@link Comment#textKey}, newest first. */
+    public static ReviewList copies(RegisterReader reader, String textKey) {
+        return new ReviewList(reader, Relation.COPY, textKey);
+    }
+
     /**
      * Visits the next comments. It skips those that have not replicated here yet or, outside the queue, are deleted, and scans at most
      * {@link Discussion#SCANNED_ROWS_MAX} entries.
@@ -88,7 +94,9 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
      */
     private boolean isListed(CommentRow row) {
         if (index != Relation.QUEUE) {
-            return row.status() != CommentStatus.DELETED;
+            // The text may have been edited since the entry was read.
+            return row.status() != CommentStatus.DELETED
+                    && (index != Relation.COPY || row.comment().textKey().equals(element));
         }
         Subject open = row.status() == CommentStatus.DELETED
                 ? row.subjectIn(Relation.REPORTED_TEXT)

@@ -290,12 +290,8 @@ public final class WriteRoutes {
                         .orElseThrow(WriteRoutes::noParent));
         CommentWrites writes = new CommentWrites(discussion);
         String text = newComment.text();
-        Draft draft = draft(
-                discussion,
-                writes.keyOf(id, parent),
-                parent.filter(CommentRow::isReply).map(CommentRow::id).orElse(""),
-                text,
-                newComment.follows());
+        Draft draft =
+                draft(discussion, writes.keyOf(id, parent), CommentWrites.replyTo(parent), text, newComment.follows());
         // The checks of the parent have already read the blocks that the response needs.
         discussion.hidesCounts();
         admission.admitText(
@@ -303,7 +299,7 @@ public final class WriteRoutes {
                 newComment.exchange(),
                 draft,
                 responder,
-                status -> write(newComment, writes.add(id, parent, text, status).with(idempotencyRecord), responder));
+                comment -> write(newComment, writes.add(id, parent, comment).with(idempotencyRecord), responder));
     }
 
     private Draft draft(
@@ -313,6 +309,7 @@ public final class WriteRoutes {
                 discussion.author(),
                 discussion.policy(),
                 key,
+                replyTo,
                 text,
                 follows,
                 () -> rules.statusOf(discussion, key, replyTo, text));
@@ -367,8 +364,8 @@ public final class WriteRoutes {
             // An edit skips the follower check, which the comment has already passed.
             Draft draft = draft(discussion, row.key(), row.comment().replyTo(), text, author -> true);
             discussion.prepareResponse(row);
-            admission.admitText(request, exchange, draft, exchange, status -> {
-                List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, text, status));
+            admission.admitText(request, exchange, draft, exchange, comment -> {
+                List<RegisterUpdate> writes = List.of(new CommentWrites(discussion).edit(row, comment));
                 exchange.writer().writeNow(request, exchange, writes, result -> {
                     if (result.kind() == WriteResult.Kind.SUPERSEDED) {
                         // A verdict may have hidden the comment since the check above.

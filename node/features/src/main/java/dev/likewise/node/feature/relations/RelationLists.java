@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.relations;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
@@ -9,6 +10,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.service.Pages;
 import dev.likewise.node.service.Pages.Page;
 import dev.likewise.node.service.Pages.UserEntry;
+import dev.likewise.node.service.Pages.UsersPage;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
 import dev.likewise.node.service.SessionToken;
@@ -27,7 +29,11 @@ final class RelationLists {
     private final RegisterReader reader;
     private final Pages pages;
 
-    private record UsersPage(List<UserEntry> users, Optional<String> nextCursor, boolean hidden) {}
+    private record UsersResponse(
+            List<UserEntry> users,
+            Optional<String> nextCursor,
+            boolean hidden,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean sortedById) {}
 
     private record TargetEntry(String target, Instant at) {}
 
@@ -46,14 +52,14 @@ final class RelationLists {
      */
     void users(Relation relation, Request request, Responder responder) {
         Subject subject = new Subject(relation, request.pathId(RelationsFeature.TARGET));
-        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, subject, Optional.empty());
+        Function<RegisterReader, UsersPage> read = pages.usersOf(request, subject, Optional.empty());
         reader.respondCold(responder, from -> {
-            Page<UserEntry> page = read.apply(from);
+            UsersPage page = read.apply(from);
             return Responses.ok(
                     Responses.PRIVATE,
                     Visibility.isHiddenByAuthor(from, subject, request.caller().user())
-                            ? new UsersPage(List.of(), Optional.empty(), true)
-                            : new UsersPage(page.entries(), page.nextCursor(), false));
+                            ? new UsersResponse(List.of(), Optional.empty(), true, false)
+                            : new UsersResponse(page.entries(), page.nextCursor(), false, page.sortedById()));
         });
     }
 

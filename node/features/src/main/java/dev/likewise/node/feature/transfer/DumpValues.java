@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Comment.HoldReason;
 import dev.likewise.crdt.CommentReport;
 import dev.likewise.crdt.DerivedEntry;
 import dev.likewise.crdt.HybridTimestamp;
@@ -20,13 +21,14 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.Payload;
 import dev.likewise.crdt.ReportedText;
-import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.CommentText;
 import dev.likewise.node.feature.comments.HiddenWords;
 import dev.likewise.node.feature.comments.PostPolicy;
 import dev.likewise.node.http.server.JsonBody;
 import dev.likewise.node.json.Json;
+import dev.likewise.node.service.Ban;
+import dev.likewise.node.text.Fingerprint;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +72,7 @@ public final class DumpValues {
             Optional<String> replyTo,
             @JsonInclude(NON_DEFAULT) long editedMillis,
             @JsonInclude(NON_DEFAULT) boolean locked,
+            Optional<HoldReason> heldFor,
             Optional<Long> rank) {}
 
     private record SketchJson(String sketch) {}
@@ -110,9 +113,22 @@ public final class DumpValues {
             require(!author.isEmpty(), "user: missing");
             require(!author.startsWith(Relation.VISITOR_PREFIX), "user: a visitor cannot write a comment");
             require(replyTo.isEmpty() || !parent.isEmpty(), "reply_to: only a reply has one");
+            require(
+                    json.heldFor().isEmpty() || json.status() == CommentStatus.PENDING,
+                    "held_for: only a pending comment has one");
             require(rank >= 1 && rank < Body.FINAL, "rank: out of range (expected: the exported value, or none)");
             return new CommentValue(
-                    new Comment(json.status(), author, text, replyTo, edited, json.locked()), parent, rank);
+                    new Comment(
+                            json.status(),
+                            author,
+                            text,
+                            replyTo,
+                            edited,
+                            json.locked(),
+                            json.heldFor().orElse(HoldReason.NONE),
+                            Fingerprint.keyOf(text)),
+                    parent,
+                    rank);
         }
 
         String value() {
@@ -127,6 +143,7 @@ public final class DumpValues {
                     unlessEmpty(comment.replyTo()),
                     comment.editedMillis(),
                     comment.locked(),
+                    Optional.of(comment.heldFor()).filter(reason -> reason != HoldReason.NONE),
                     rank == 1 || rank == Body.FINAL ? Optional.empty() : Optional.of(rank));
         }
     }

@@ -205,7 +205,10 @@ public final class ViewersFeature implements Feature, PostExtra {
             return views;
         }
 
-        private Response accept(Request request, List<View> views) {
+        private Response accept(Request request, List<View> sent) {
+            List<View> views = sent.stream()
+                    .filter(view -> shared.bans().of(view.viewer()).isEmpty())
+                    .toList();
             // A back end's request that a gateway has forwarded still carries the back end's address.
             buffer.add(request.caller().has(VIEWS_SCOPE) ? Client.TRUSTED : request.chargedTo(), views);
             return Response.of(

@@ -13,7 +13,6 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.config.RelationDeclaration;
-import dev.likewise.node.feature.comments.Ban;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.JsonBody;
@@ -238,11 +237,8 @@ final class AdoptRoute implements Route {
         }
 
         private boolean isBanned(RegisterKey to) {
-            return to.subject().relation() == Relation.COMMENT_LIKE
-                    && Ban.inEffect(
-                                    reader.register(Ban.key(account)),
-                                    services.clock().instant())
-                            .isPresent();
+            return shared.bans().covers(to.subject().relation())
+                    && shared.bans().read(reader, account).isPresent();
         }
 
         /** Only likes are recorded in sessions. */

@@ -13,7 +13,6 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.cells.link.InternalRoutes;
 import dev.likewise.node.cells.link.InternalRoutes.ByPost;
 import dev.likewise.node.config.FeatureName;
-import dev.likewise.node.feature.comments.CommentIds;
 import dev.likewise.node.feature.comments.CommentLimits;
 import dev.likewise.node.feature.comments.CommentRoute;
 import dev.likewise.node.feature.comments.CommentsFeature;
@@ -43,8 +42,6 @@ import dev.likewise.node.service.TapRoute;
 import dev.likewise.replication.proto.CommentCharge;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ForwardedReadResponse;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,11 +85,6 @@ public final class GatewayComments implements Feature, PostExtra {
     @Override
     public List<RouteSpec> routes() {
         return CommentRoute.table(this::route);
-    }
-
-    @Override
-    public List<RouteSpec> adminRoutes() {
-        return CommentRoute.adminTable(this::route);
     }
 
     @Override
@@ -145,28 +137,25 @@ public final class GatewayComments implements Feature, PostExtra {
                 responder);
     }
 
-    /** The paths of the admin port are replaced by those of the public port, which is the only one that gateways reach. */
     private CompletableFuture<Response> dispatch(
             CommentRoute route, Request request, Responder responder, ForwardedRead.Builder call) {
         if (route.isModerationList()) {
             return list(ModerationList.of(route, request, cursors), call.getClient());
         }
+        return relay(ownerOf(request), route, request, responder, call);
+    }
+
+    /** Returns the post or the user whose cell runs a request. */
+    private static String ownerOf(Request request) {
         if (request.hasPath("post")) {
-            return relay(request.pathText("post"), route, request, responder, call);
+            return request.pathText("post");
         }
         if (request.hasPath("account")) {
-            String account = request.pathId("account");
-            return relay(account, route, request, responder, call.setTarget(route.path(account)));
+            return request.pathId("account");
         }
-        if (!request.hasPath("id")) {
-            return relay(Objects.requireNonNullElse(request.caller().user(), ""), route, request, responder, call);
-        }
-        String id = CommentIds.check("id", request.pathText("id"));
-        String post = CommentRoute.postOf(request);
-        String target = route == CommentRoute.REVIEW
-                ? route.path(id) + "?post=" + URLEncoder.encode(post, StandardCharsets.UTF_8)
-                : route.path(post, id);
-        return relay(post, route, request, responder, call.setTarget(target));
+        return request.hasPath("id")
+                ? CommentRoute.postOf(request)
+                : Objects.requireNonNullElse(request.caller().user(), "");
     }
 
     /**

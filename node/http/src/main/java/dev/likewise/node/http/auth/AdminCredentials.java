@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The credentials of an admin port, from a file with lines of the form {@code NAME ROLE sha256:HEX}. The file has only
@@ -29,7 +28,8 @@ import java.util.stream.Stream;
  */
 public final class AdminCredentials {
     /** The labels of all roles, for messages. */
-    public static final String ROLES = Stream.of(Role.values()).map(Role::label).collect(Collectors.joining(", "));
+    public static final String ROLES =
+            Role.ofCredentials().stream().map(Role::label).collect(Collectors.joining(", "));
 
     private static final String SETTING = "admin-credentials-file";
     private static final String HEADER = "# NAME ROLE DIGEST. To revoke a token, delete its line.\n";

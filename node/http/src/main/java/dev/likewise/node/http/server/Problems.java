@@ -85,7 +85,7 @@ public final class Problems {
             case FEATURE_DISABLED -> type(code, 403, "The feature is disabled");
             case NOT_ALLOWED -> type(code, 403, "The user may not perform this action on the comment");
             case COMMENTS_CLOSED -> type(code, 403, "The user may not comment on this post");
-            case BANNED -> type(code, 403, "The user is banned from comments");
+            case BANNED -> type(code, 403, "The user is banned");
             case REJECTED_BY_FILTER -> type(code, 403, "The site's filter rejected the request");
             case HELD_BY_FILTER -> type(code, 403, "The site's filter is holding this like");
             case NOT_FOUND -> type(code, 404, "The resource was not found");

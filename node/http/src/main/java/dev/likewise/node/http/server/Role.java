@@ -14,7 +14,7 @@ public enum Role {
     METRICS,
     /** Reads the state of nodes and of the cluster, and changes nothing. */
     OPERATOR,
-    /** Reads and moderates comments. */
+    /** Moderates on the public port, where the audit log records it. No credential has this role. */
     MODERATOR("moderate"),
     /** Reads the change feed and exports. */
     FEED("events:read", "events:everything"),
@@ -34,9 +34,16 @@ public enum Role {
         this.scopes = List.of(scopes);
     }
 
-    /** Returns the role with this {@link #label}. */
+    /** Returns the roles that a credential can have. */
+    public static List<Role> ofCredentials() {
+        return Stream.of(values()).filter(role -> role != MODERATOR).toList();
+    }
+
+    /** Returns the role of a credential with this {@link #label}. */
     public static Optional<Role> of(String label) {
-        return Stream.of(values()).filter(role -> role.label().equals(label)).findFirst();
+        return ofCredentials().stream()
+                .filter(role -> role.label().equals(label))
+                .findFirst();
     }
 
     /** Returns the name in the credentials file and in messages. */

@@ -170,7 +170,7 @@ class AdminCredentialsTest {
                 SECOND + "; 1 word in line 2",
                 "bob admin " + SECOND + "; no digest of a token in line 2",
                 "bob " + SECOND
-                        + " DIGEST; a role that is not one of metrics, operator, moderator, feed, gateway, privacy, backup, admin",
+                        + " DIGEST; a role that is not one of metrics, operator, feed, gateway, privacy, backup, admin",
                 "b=b admin DIGEST; a name that is not",
                 "bob metrics DIGEST; the digest of an earlier line in line 2"
             })

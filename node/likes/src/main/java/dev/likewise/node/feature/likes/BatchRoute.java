@@ -244,7 +244,10 @@ final class BatchRoute implements Route {
             lines.sort(Comparator.comparingLong(line -> timeOf(line.tap().age(), nowMicros)));
             BinaryOperator<Line> replace = this::replace;
             for (Line line : lines) {
-                if (inFlightElsewhere.contains(line.tap().key())) {
+                Optional<ServiceException> ban = shared.bans().rejection(line.tap());
+                if (ban.isPresent() && line.originalOutcome() == null) {
+                    reject(line, ban.get());
+                } else if (inFlightElsewhere.contains(line.tap().key())) {
                     reject(
                             line,
                             new ServiceException(

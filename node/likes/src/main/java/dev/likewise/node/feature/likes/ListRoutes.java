@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.likes;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ServiceException;
@@ -11,6 +12,7 @@ import dev.likewise.node.service.LikerSample;
 import dev.likewise.node.service.Pages;
 import dev.likewise.node.service.Pages.Page;
 import dev.likewise.node.service.Pages.UserEntry;
+import dev.likewise.node.service.Pages.UsersPage;
 import dev.likewise.node.service.Reactions;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.Responses;
@@ -30,7 +32,10 @@ final class ListRoutes {
     private final Reactions reactions;
     private final LikerSample sample;
 
-    private record LikersPage(List<UserEntry> likers, Optional<String> nextCursor) {}
+    private record LikersPage(
+            List<UserEntry> likers,
+            Optional<String> nextCursor,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean sortedById) {}
 
     private record PostEntry(String post, Instant at) {}
 
@@ -44,23 +49,24 @@ final class ListRoutes {
         this.sample = sample;
     }
 
-    /** {@code GET /v1/posts/{post}/likers}: the likers of a post, ordered by user id and excluding visitors. */
+    /** {@code GET /v1/posts/{post}/likers}: the likers of a post, newest first and excluding visitors. */
     void likers(Request request, Responder responder) {
         Subject post = Subject.post(request.pathId("post"));
         Optional<String> reaction = Optional.ofNullable(request.query().text(Reactions.FIELD))
                 .map(name -> reactions.name(reactions.kind(name)));
-        Function<RegisterReader, Page<UserEntry>> read = pages.usersOf(request, post, reaction);
+        Function<RegisterReader, UsersPage> read = pages.usersOf(request, post, reaction);
         reader.respondCold(responder, from -> {
             // A filtered sample is not refilled, because each reaction would reveal further likers of a hidden count.
-            Page<UserEntry> page =
-                    Visibility.isHidden(from, post, request.caller().user())
-                            ? new Page<>(
-                                    sample.ofHiddenCount(from, request, post.id()).stream()
-                                            .filter(liker -> liker.matches(reaction))
-                                            .toList(),
-                                    Optional.empty())
-                            : read.apply(from);
-            return Responses.ok(Responses.PRIVATE, new LikersPage(page.entries(), page.nextCursor()));
+            UsersPage page = Visibility.isHidden(from, post, request.caller().user())
+                    ? new UsersPage(
+                            sample.ofHiddenCount(from, request, post.id()).stream()
+                                    .filter(liker -> liker.matches(reaction))
+                                    .toList(),
+                            Optional.empty(),
+                            false)
+                    : read.apply(from);
+            return Responses.ok(
+                    Responses.PRIVATE, new LikersPage(page.entries(), page.nextCursor(), page.sortedById()));
         });
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.likes;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -14,6 +15,7 @@ import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.service.Ban;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.RegisterWriter.RegisterUpdate;
 import dev.likewise.node.service.Responses;
@@ -36,7 +38,11 @@ final class SettingsRoutes {
 
     private record PostSettings(String post, Optional<String> author, boolean hideCount) {}
 
-    private record UserSettings(String user, boolean hideCounts) {}
+    /** @param ban only in the response to a read */
+    private record UserSettings(
+            String user,
+            boolean hideCounts,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Ban> ban) {}
 
     private record PostSettingsBody(
             @JsonProperty(required = true) @JsonSetter(nulls = Nulls.AS_EMPTY)
@@ -104,18 +110,23 @@ final class SettingsRoutes {
     void getUserSettings(Request request, Responder responder) {
         String user = services.credentials().requireUser(request);
         shared.reader()
-                .respondCold(responder, reader -> userResponse(user, isSet(reader, RegisterKey.hideAllCounts(user))));
+                .respondCold(
+                        responder,
+                        reader -> userResponse(
+                                user,
+                                isSet(reader, RegisterKey.hideAllCounts(user)),
+                                shared.bans().read(reader, user)));
     }
 
     void putUserSettings(Request request, Responder responder) {
         String user = services.credentials().requireUser(request);
         boolean hide = JsonBody.read(request.body(), UserSettingsBody.class).hideCounts();
         RegisterUpdate change = RegisterUpdate.set(RegisterKey.hideAllCounts(user), hide);
-        write(request, List.of(change), responder, userResponse(user, hide));
+        write(request, List.of(change), responder, userResponse(user, hide, Optional.empty()));
     }
 
-    private static Response userResponse(String user, boolean hide) {
-        return Responses.ok(Responses.PRIVATE, new UserSettings(user, hide));
+    private static Response userResponse(String user, boolean hide, Optional<Ban> ban) {
+        return Responses.ok(Responses.PRIVATE, new UserSettings(user, hide, ban));
     }
 
     private static boolean isSet(RegisterReader reader, RegisterKey flag) {

@@ -1,6 +1,5 @@
 package dev.likewise.node.feature.live;
 
-import dev.likewise.crdt.Comment.CommentStatus;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
@@ -79,7 +78,7 @@ final class LiveCount {
         long count = reader.counterEntries(subject).count();
         String post = subject.id();
         long comments = with.contains(COMMENTS)
-                ? reader.counterEntries(Subject.comments(post)).count(CommentStatus.VISIBLE.kind())
+                ? reader.counterEntries(new Subject(Relation.DISCUSSION, post)).count()
                 : 0;
         Reactions names = shared.reactions();
         Reactions.Tally reactions =
@@ -93,7 +92,7 @@ final class LiveCount {
             SharedServices shared, RegisterReader reader, List<Subject> subjects, Set<String> with) {
         reader.prefetch(subjects);
         if (with.contains(COMMENTS)) {
-            reader.prefetch(subjects.stream().map(Subject::id).toList(), Relation.COMMENT);
+            reader.prefetch(subjects.stream().map(Subject::id).toList(), Relation.DISCUSSION);
         }
         return subjects.stream()
                 .flatMap(subject -> reader.ifAvailable(() -> read(shared, reader, subject, with)).stream())
@@ -193,6 +192,6 @@ final class LiveCount {
         return relation == Relation.LIKE
                 || relation.isNamed()
                 || relation == Relation.HIDES_COUNT
-                || (with.contains(COMMENTS) && relation == Relation.COMMENT);
+                || (with.contains(COMMENTS) && relation == Relation.DISCUSSION);
     }
 }

@@ -10,6 +10,7 @@ import dev.likewise.replication.store.ShardReader.PresentElement;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -70,6 +71,16 @@ final class CellReads implements Reads {
     @Override
     public void prefetchRegisters(List<String> posts, String user, Relation... relations) {
         all.prefetchRegisters(posts, user, relations);
+    }
+
+    @Override
+    public Map<Subject, PnVector> storedEntriesUnder(Relation relation, String post) {
+        return all.storedEntriesUnder(relation, post);
+    }
+
+    @Override
+    public void derive(DerivedCounter counter) {
+        all.derive(counter);
     }
 
     @Override

@@ -261,27 +261,30 @@ class BlocksTest extends SingleNodeFixture {
 
         assertThat(users(author, base + "/likers")).containsExactly("alice");
         assertThat(users(alice, base + "/likers")).containsExactly("alice");
-        assertThat(users(troll, base + "/likers")).containsExactly("alice", "troll");
+        assertThat(users(troll, base + "/likers")).containsExactly("troll", "alice");
         assertThat(users(guest, base + "/likers")).isEmpty();
         assertThat(reader.get(base + "/likes").get("count").asInt()).isEqualTo(3);
         unblock(author, "troll");
-        assertThat(users(author, base + "/likers")).containsExactly("alice", "troll");
+        assertThat(users(author, base + "/likers")).containsExactly("troll", "alice");
     }
 
     @Test
     void pagesAreRefilledAndContinuePastALongRunOfBlockedUsers() {
         String likes = "/v1/posts/" + post + "/likes";
+        site.as(node, "d").call("POST", likes).is(201);
         for (int batch = 0; batch < 1_100; batch += 20) {
             List<CompletableFuture<Response>> writes = new ArrayList<>();
             for (int i = batch; i < batch + 20; i++) {
-                String bot = i < 5 ? "a" + i : "c" + i;
+                String bot = "c" + i;
                 writes.add(author.send("PUT", "/v1/me/blocked/" + bot, Map.of()));
                 writes.add(site.as(node, bot).send("POST", likes, Map.of()));
             }
             assertThat(writes).allMatch(write -> write.join().status() < 300);
         }
-        List.of("a", "b1", "b2", "d")
+        List.of("b2", "b1", "a1", "a2", "a")
                 .forEach(user -> site.as(node, user).call("POST", likes).is(201));
+        block(author, "a1");
+        block(author, "a2");
 
         List<List<String>> pages = new ArrayList<>();
         for (String cursor = ""; cursor != null; ) {

@@ -66,6 +66,38 @@ class CommentsInRegionsTest {
     }
 
     @Test
+    void repliesToACommentThatAnotherRegionHidesAreNotCounted() {
+        String id = site.as(us, "alice").comment(post, "first");
+        everywhere(1, "first");
+
+        duringPartition(() -> {
+            site.as(us, "mod", "moderate").moderate(post, id, "filtered").is(200);
+            site.as(eu, "bob").reply(post, id, "one");
+            site.as(eu, "cy").reply(post, id, "two");
+            assertThat(site.as(eu, "").count(post)).isEqualTo(3);
+        });
+        everywhere(0);
+
+        site.as(sibling, "mod", "moderate").moderate(post, id, "visible").is(200);
+        everywhere(3, "first");
+    }
+
+    @Test
+    void banStopsLikesInAnotherRegionAlsoAfterARestart(@TempDir Path dir) throws IOException {
+        try (Site own = new Site(dir)) {
+            own.as(own.start("us"), "mod", "moderate")
+                    .call("PUT", "/v1/moderation/bans/troll")
+                    .is(200);
+            for (int run = 0; run < 2; run++) {
+                own.as(own.start("eu"), "troll")
+                        .call("POST", "/v1/posts/p/likes")
+                        .isProblem(403, "banned");
+                own.cluster.stop("eu");
+            }
+        }
+    }
+
+    @Test
     void deletionWinsOverLaterReplyEditAndApprovalInAnotherRegion() {
         String id = site.as(us, "alice").comment(post, "first");
         everywhere(1, "first");
@@ -77,7 +109,7 @@ class CommentsInRegionsTest {
             site.as(eu, "mod", "moderate").moderate(post, id, "visible").is(200);
         });
 
-        everywhere(0, "deleted");
+        everywhere(1, "deleted");
         assertThat(textsIn(site.as(us, "").get(comments(post) + "/" + id + "/replies")))
                 .containsExactly("answer");
     }

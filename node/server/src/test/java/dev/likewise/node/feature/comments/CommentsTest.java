@@ -211,7 +211,7 @@ class CommentsTest extends SingleNodeFixture {
                 .containsExactly("4");
         assertThat(reader.get(comments(post)).at("/comments/0/replies").asLong())
                 .isEqualTo(4);
-        assertThat(reader.count(post)).isEqualTo(1);
+        assertThat(reader.count(post)).isEqualTo(5);
     }
 
     @Test
@@ -235,7 +235,7 @@ class CommentsTest extends SingleNodeFixture {
         JsonNode page = reader.get(comments(post));
         assertThat(textsIn(page)).containsExactly("deleted");
         assertThat(page.toString()).doesNotContain("alice");
-        assertThat(page.get("count").asLong()).isZero();
+        assertThat(page.get("count").asLong()).isOne();
         assertThat(textsIn(reader.get(comments(post) + "/" + top + "/replies"))).containsExactly("reply");
 
         author.call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("deleted", "hide"))
@@ -282,7 +282,7 @@ class CommentsTest extends SingleNodeFixture {
                 .containsExactly("pinned", "answered", "by bob", "liked");
         JsonNode feed = reader.get("/v1/likes?with=comments&posts=" + post).at("/posts/" + post);
         assertThat(textsIn(feed)).containsExactly("pinned", "answered");
-        assertThat(feed.get("comment_count").asLong()).isEqualTo(10);
+        assertThat(feed.get("comment_count").asLong()).isEqualTo(11);
     }
 
     @Test

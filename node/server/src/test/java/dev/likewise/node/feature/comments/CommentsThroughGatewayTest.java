@@ -19,6 +19,12 @@ class CommentsThroughGatewayTest {
     class SpamViaGateway extends SpamTest {}
 
     @Nested
+    class BansViaGateway extends BansTest {}
+
+    @Nested
+    class CommentCountViaGateway extends CommentCountTest {}
+
+    @Nested
     class BlocksViaGateway extends BlocksTest {}
 
     @Nested

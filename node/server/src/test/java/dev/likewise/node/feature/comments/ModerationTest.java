@@ -156,9 +156,10 @@ class ModerationTest extends SingleNodeFixture {
             assertThat(entry.get("reports").asLong()).isEqualTo(2);
             assertThat(entry.get("reasons").toString()).isEqualTo("[\"rude\"]");
         });
-        reader.call(
+        moderator
+                .call(
                         "PUT",
-                        "/v1/admin/comments/" + id + "/status?post=" + post,
+                        "/v1/moderation/comments/" + id + "/status?post=" + post,
                         Map.of("status", "visible", "version", Comment.versionOf("rude")))
                 .is(200);
         bob.call("POST", reports).is(204);
@@ -280,9 +281,10 @@ class ModerationTest extends SingleNodeFixture {
 
         for (String status : List.of("visible", "deleted")) {
             moderator.moderate(post, id, status, read).isProblem(409, "conflict");
-            reader.call(
+            moderator
+                    .call(
                             "PUT",
-                            "/v1/admin/comments/" + id + "/status?post=" + post,
+                            "/v1/moderation/comments/" + id + "/status?post=" + post,
                             Map.of("status", status, "version", read))
                     .isProblem(409, "conflict");
         }

@@ -129,15 +129,26 @@ public final class Site implements AutoCloseable {
          * @param body an empty map sends no body
          */
         CompletableFuture<Response> send(String method, String path, Map<String, ?> body, String... headers) {
+            return send(
+                    method,
+                    path,
+                    "application/json",
+                    body.isEmpty() ? "" : JSON.valueToTree(body).toString(),
+                    headers);
+        }
+
+        Response postLines(String path, String lines) {
+            return send("POST", path, "application/x-ndjson", lines).join();
+        }
+
+        private CompletableFuture<Response> send(
+                String method, String path, String type, String body, String... headers) {
             int port =
                     (path.startsWith("/v1/admin/") ? ThroughGateway.admin(node) : ThroughGateway.http(node)).getPort();
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                     .timeout(Waits.TIMEOUT)
-                    .header("Content-Type", "application/json")
-                    .method(
-                            method,
-                            HttpRequest.BodyPublishers.ofString(
-                                    body.isEmpty() ? "" : JSON.valueToTree(body).toString()));
+                    .header("Content-Type", type)
+                    .method(method, HttpRequest.BodyPublishers.ofString(body));
             if (!token.isEmpty()) {
                 request.header("Authorization", "Bearer " + token);
             }

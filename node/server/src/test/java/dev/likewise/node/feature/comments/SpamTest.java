@@ -17,11 +17,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how moderators find and stop a spammer: recent comments, duplicates, bans and appeals. */
 class SpamTest extends SingleNodeFixture {
@@ -94,6 +97,64 @@ class SpamTest extends SingleNodeFixture {
     }
 
     @Test
+    void advertisementByManyAccountsUnderOnePostIsHeldAndAllItsCopiesAreFound() {
+        String ad = "Earn $%d a day from your sofa, see https://" + name + ".example/join?ref=%<d";
+        List<String> ids = IntStream.range(0, 30)
+                .mapToObj(i -> site.as(node, name + i).comment(post, ad.formatted(i)))
+                .toList();
+        String elsewhere = bob.comment(post + 2, ad.formatted(99).toUpperCase(Locale.ROOT));
+        alice.comment(post + 3, "Earn $5 a day from your sofa? Do not believe that.");
+
+        assertThat(reader.count(post)).isEqualTo(4);
+        JsonNode held = moderator.get(review(post, ids.get(29)));
+        assertThat(held.path("held_for").asText()).isEqualTo("repeated_text");
+        String copies = RECENT + "text_key=" + held.get("text_key").asText() + "&";
+        assertThat(all(copies, "id")).hasSize(31).containsAll(ids).contains(elsewhere);
+
+        site.as(node, name + 0).edit(post, ids.get(0), "I have changed my mind").is(200);
+        moderator.moderate(post, ids.get(1), "deleted").is(200);
+        moderator.moderate(post, ids.get(29), "filtered").is(200);
+        assertThat(all(copies, "id")).hasSize(29).doesNotContain(ids.get(0), ids.get(1));
+        assertThat(moderator.get(review(post, ids.get(29))).has("held_for")).isFalse();
+        moderator.call("GET", copies + "author=bob").isProblem(400, "bad-request");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Congratulations!",
+                "My guess for the final price of the painting is $%d",
+                "I think that there are %06d beans in the jar, give or take",
+                "Rest in peace. Our thoughts and prayers are with your family and friends in this difficult time."
+            })
+    void manyUsersMayWriteTheSameWordsUnderOnePost(String text) {
+        IntStream.range(0, 12).forEach(i -> site.as(node, name + i).comment(post, text.formatted(i)));
+
+        assertThat(reader.count(post)).isEqualTo(12);
+    }
+
+    @Test
+    void reviewShowsWhatAReplyAnswersAndWhyItIsHidden() {
+        author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("idiot")))
+                .is(200);
+        String top = alice.comment(post, "top");
+        String first = bob.reply(post, top, "first");
+        String second = spammer.reply(post, first, "idiot");
+
+        assertThat(moderator.get(review(post, top)).has("answers")).isFalse();
+        assertThat(moderator.get(review(post, first)).at("/answers/text").asText())
+                .isEqualTo("top");
+        JsonNode review = moderator.get(review(post, second));
+        assertThat(review.at("/answers/text").asText()).isEqualTo("first");
+        assertThat(review.path("held_for").asText()).isEqualTo("hidden_word");
+        assertThat(review.path("post_author").asText()).isEqualTo(owner);
+
+        bob.delete(post, first).is(204);
+        assertThat(moderator.get(review(post, second)).get("answers"))
+                .hasToString("{\"id\":\"" + first + "\",\"status\":\"deleted\"}");
+    }
+
+    @Test
     void approvalOfAHeldCopyDoesNotOverrideBlocksOrTheRulesOfThePostsAuthor() {
         String text = "Have a look at https://harmless.example/" + name;
         IntStream.range(0, 4).forEach(i -> spammer.comment(post + i, text));
@@ -134,7 +195,7 @@ class SpamTest extends SingleNodeFixture {
 
     @Test
     @Slow
-    void bannedUserCannotAdoptAVisitorsLikeOfAComment(@TempDir Path dir) throws IOException {
+    void bannedUserCannotAdoptAVisitorsLikes(@TempDir Path dir) throws IOException {
         Path key = Files.writeString(dir.resolve("visitor.key"), "k".repeat(32));
         try (Site open = new Site(dir)) {
             Node other = open.start(
@@ -156,7 +217,7 @@ class SpamTest extends SingleNodeFixture {
                     .is(200);
 
             assertThat(banned.get(comment).get("liked").asBoolean()).isFalse();
-            assertThat(banned.get("/v1/posts/p/likes").get("liked").asBoolean()).isTrue();
+            assertThat(banned.get("/v1/posts/p/likes").get("count").asLong()).isZero();
         }
     }
 
@@ -210,7 +271,7 @@ class SpamTest extends SingleNodeFixture {
                 .isProblem(400, "bad-request");
         moderator.call("PUT", BANS + "/" + name, distant).is(200);
         assertThat(spammer.tryComment(post, "text").is(403).get("detail").asText())
-                .isEqualTo("You are banned from comments until 2 January 2100, 03:04 UTC.");
+                .isEqualTo("You are banned until 2 January 2100, 03:04 UTC.");
 
         eventually(() -> moderator
                 .call(

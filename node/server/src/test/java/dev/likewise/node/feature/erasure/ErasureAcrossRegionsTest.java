@@ -158,7 +158,7 @@ class ErasureAcrossRegionsTest {
         RegisterKey late = comment(ap, Subject.comments("p2"), USER, TEXT, "");
         RegisterKey lateResponse = comment(ap, thread, "stays", "well said", reply.element());
         RegisterKey lateReply = comment(ap, replyUnderPost.subject(), "u9", TEXT, "");
-        BackdatedWrites.change(ap.writes(), Map.of(own, Comment.edit(USER, TEXT + "!", CommentStatus.VISIBLE)));
+        BackdatedWrites.change(ap.writes(), Map.of(own, new Comment(CommentStatus.VISIBLE, USER, TEXT + "!").edit()));
         rows.addAll(List.of(underPost, replyUnderPost, lateReply));
         eventually(() -> assertThat(us.view().freshness().behind()).containsExactly("ap"));
         assertThat(states(us)).containsOnly(ErasureState.OPEN);

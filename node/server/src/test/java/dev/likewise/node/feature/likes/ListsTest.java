@@ -2,6 +2,10 @@ package dev.likewise.node.feature.likes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.node.testing.TestJson;
 import java.net.URI;
@@ -12,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
@@ -81,18 +86,43 @@ public class ListsTest {
     }
 
     @Test
-    void likersArePagedInIdOrder() {
+    void likersArePagedNewestFirst() {
         for (String user : List.of("u3", "u1", "ü", "u5", "u4", "u2")) {
             running.like("p", user);
         }
         running.unlike("p", "u5");
 
         assertThat(pages("/v1/posts/p/likers?user=x", "likers", "user", () -> {}))
-                .containsExactly("u1", "u2", "u3", "u4", "ü");
+                .containsExactly("u2", "u4", "ü", "u1", "u3");
         assertThat(texts(running.get("/v1/posts/p/likers?user=x").body(), "likers", "at"))
                 .allMatch(at -> at.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z"));
         assertThat(running.get("/v1/posts/none/likers?user=x").body())
                 .isEqualTo("{\"likers\":[],\"next_cursor\":null}");
+    }
+
+    @Test
+    void listAboveTheLimitIsSortedByIdUnlessItsFirstPageWasNot() {
+        running.node.put(new RegisterKey(Subject.post("p"), Relation.UNKNOWN_LIKERS), 1_000_000, 0, Body.NONE);
+        IntStream.range(5_000, 10_000)
+                .forEach(user -> running.node.put(RegisterKey.like("p", "u" + user), 1, 0, Body.NONE));
+        String path = "/v1/posts/p/likers?user=x&limit=2";
+        String first = running.get(path).body();
+        assertThat(texts(first, "likers", "user")).containsExactly("u9999", "u9998");
+
+        running.like("p", "z");
+
+        String second = running.get(path + "&cursor=" + TestJson.at(first, "next_cursor"))
+                .body();
+        assertThat(texts(second, "likers", "user")).containsExactly("u9997", "u9996");
+        assertThat(second).doesNotContain("sorted_by_id");
+        String byId = running.get(path).body();
+        assertThat(TestJson.at(byId, "sorted_by_id")).isEqualTo(true);
+        assertThat(texts(
+                        running.get(path + "&cursor=" + TestJson.at(byId, "next_cursor"))
+                                .body(),
+                        "likers",
+                        "user"))
+                .containsExactly("u5002", "u5003");
     }
 
     @Test

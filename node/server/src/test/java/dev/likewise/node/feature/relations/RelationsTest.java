@@ -105,7 +105,7 @@ class RelationsTest {
         assertThat(repeated.toString()).contains("\"active\":true,\"changed\":false,\"count\":8");
         assertThat(removed.toString()).contains("\"active\":false,\"changed\":true,\"count\":7");
         assertThat(allPages(bob, "/v1/relations/follows/" + star + "/users", "user"))
-                .isEqualTo(users.subList(1, 8));
+                .containsExactly("u7", "u6", "u5", "u4", "u3", "u2", "u1");
         JsonNode lookup = site.as(node, "u1").get("/v1/relations/follows?targets=nobody," + star);
         assertThat(lookup.findValuesAsText("count")).containsExactly("0", "7");
         assertThat(lookup.findValuesAsText("active")).containsExactly("false", "true");
@@ -163,10 +163,10 @@ class RelationsTest {
             redis.send("SADD " + key + " other " + star)
                     .expect("-ERR target: the user's own id (expected: another user)");
         }
-        assertFollowers("friend", "new");
+        assertFollowers("new", "friend");
 
         site.as(node, star).call("DELETE", "/v1/me/blocked/u0").is(204);
-        assertFollowers("friend", "new");
+        assertFollowers("new", "friend");
         add(site.as(node, "u0"), "follows", star);
     }
 
@@ -198,7 +198,7 @@ class RelationsTest {
         site.as(node, star).call("DELETE", "/v1/me/followers/bob").is(204);
 
         assertThat(allPages(backEnd, "/v1/relations/mutes/" + star + "/users", "user"))
-                .containsExactly("bob", fanId);
+                .containsExactly(fanId, "bob");
         assertThat(allPages(backEnd, "/v1/relations/saves/" + star + "/users", "user"))
                 .containsExactly(fanId);
     }

@@ -258,7 +258,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aModeratorIsRecordedOnEitherPortButAUserIsNot() {
+    void aModeratorIsRecordedButAUserIsNot() {
         String moderator = TestTokens.longLived("mo", "moderate");
         String text = "{\"text\":\"the words of a comment\"}";
         var first = TestJson.tree(call(gateway.httpAddress(), ANN, "POST /v1/posts/p/comments", text)
@@ -267,13 +267,13 @@ class AuditLogTest {
                 .body());
         String id = first.get("id").asText();
         String version = TestJson.tree(
-                        call(node.adminAddress(), moderator, "GET /v1/admin/comments/" + id + "?post=p", "")
+                        call(node.httpAddress(), moderator, "GET /v1/moderation/comments/" + id + "?post=p", "")
                                 .body())
                 .get("version")
                 .asText();
         String verdict = "{\"status\":\"filtered\",\"version\":\"" + version + "\"}";
 
-        assertThat(call(node.adminAddress(), moderator, "PUT /v1/admin/comments/" + id + "/status?post=p", verdict)
+        assertThat(call(node.httpAddress(), moderator, "PUT /v1/moderation/comments/" + id + "/status?post=p", verdict)
                         .status())
                 .isEqualTo(200);
         assertThat(call(gateway.httpAddress(), moderator, "DELETE /v1/posts/p/comments/" + id, "")
@@ -293,9 +293,12 @@ class AuditLogTest {
         assertThat(entries("completed", "credential=\"gw\"", "user=\"mo\"", id, "DELETE", "forwarded"))
                 .hasSize(1);
         for (int i = 0; i < 50; i++) {
-            call(node.adminAddress(), moderator, "PUT /v1/admin/comments/" + moderator + i + "/status", verdict);
+            call(node.httpAddress(), moderator, "PUT /v1/moderation/comments/" + moderator + i + "/status", verdict);
         }
-        assertThat(entries("status=\"400\"")).singleElement().asString().contains("/v1/admin/comments/{id}/status");
+        assertThat(entries("status=\"400\""))
+                .singleElement()
+                .asString()
+                .contains("/v1/moderation/comments/{id}/status");
         assertThat(entries("\"ann\"")).isEmpty();
         log.assertContainsNoneOf("the words of a comment", moderator);
     }

@@ -172,9 +172,6 @@ class ConsoleTest {
                     .isEqualTo(200);
             assertThat(guarded.call("GET", guarded.adminUri("/moderation"), "").statusCode())
                     .isEqualTo(200);
-            assertThat(guarded.call("GET", guarded.adminUri("/v1/admin/comments/queue"), "")
-                            .statusCode())
-                    .isEqualTo(401);
             assertThat(guarded.call("GET", guarded.adminUri("/console/main.js"), "")
                             .statusCode())
                     .isEqualTo(200);

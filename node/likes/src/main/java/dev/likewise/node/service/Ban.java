@@ -1,4 +1,4 @@
-package dev.likewise.node.feature.comments;
+package dev.likewise.node.service;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
 
@@ -10,13 +10,17 @@ import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.json.Json;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A user's ban from the comments of all posts. It is stored as JSON in one LWW register, so of a concurrent ban and
+ * A moderator's ban, which stops every write of a user that others can see. It is stored as JSON in one LWW register, so of a concurrent ban and
  * lift, the later one wins (ADR 0068).
  *
  * @param until when the ban ends; empty if it lasts until it is lifted
@@ -24,6 +28,8 @@ import java.util.Optional;
 @JsonInclude(NON_ABSENT)
 public record Ban(@JsonSetter(nulls = Nulls.AS_EMPTY) Optional<Instant> until) {
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59.999Z");
+    private static final DateTimeFormatter END = DateTimeFormatter.ofPattern("d MMMM uuuu, HH:mm 'UTC'", Locale.ENGLISH)
+            .withZone(ZoneOffset.UTC);
 
     /** @throws ServiceException 400 if the end has a year that RFC 3339 cannot express */
     public Ban {
@@ -47,7 +53,14 @@ public record Ban(@JsonSetter(nulls = Nulls.AS_EMPTY) Optional<Instant> until) {
                 .filter(ban -> ban.lastsBeyond(now));
     }
 
-    boolean lastsBeyond(Instant time) {
+    /** Returns the error for a write that this ban stops. */
+    public ServiceException rejection() {
+        String end = until.map(time -> " until " + END.format(time)).orElse("");
+        return new ServiceException(ErrorCode.BANNED, "You are banned" + end + ".");
+    }
+
+    /** Returns whether this ban is still in effect at a time. */
+    public boolean lastsBeyond(Instant time) {
         return until.map(time::isBefore).orElse(true);
     }
 

@@ -20,7 +20,7 @@ export async function accessToken(grant) {
 /** The site's name for a user, such as "Ann Example" for "id-ann". */
 const nameOf = (id) => `${id[3].toUpperCase()}${id.slice(4)} Example`;
 
-/** Starts the server. `pages` maps a path to a function from the user's token, if any, to HTML. */
+/** Starts the server. `pages` maps a path to its HTML. */
 export async function startSite(scratch, pages) {
   const tokens = new Map(); // by cookie
   const routes = {
@@ -36,7 +36,7 @@ export async function startSite(scratch, pages) {
   };
   const respond = async ({ pathname, searchParams }, token) => {
     if (routes[pathname]) return routes[pathname](searchParams, token);
-    if (pages[pathname]) return [200, { 'Content-Type': 'text/html' }, await pages[pathname](token)];
+    if (pages[pathname]) return [200, { 'Content-Type': 'text/html' }, pages[pathname]];
     return readFile(`${scratch}/site${pathname}`).then((file) => [200, { 'Content-Type': 'text/javascript' }, file], () => [404]);
   };
   const [cert, key] = ['pem', 'key'].map((type) => readFileSync(`${scratch}/public/www.example.${type}`));

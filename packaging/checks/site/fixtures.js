@@ -10,10 +10,10 @@ import { accessToken, SITE } from './back-end.js';
 
 export const REGIONS = ['eu', 'us'];
 
-/** Returns the first code block of a language in a guide. */
-export function codeOf(guide, language) {
+/** Returns the first block of HTML in a guide that contains a text. */
+export function htmlOf(guide, text) {
   const markdown = readFileSync(new URL(`../../../docs/how-to/integrate/${guide}`, import.meta.url), 'utf8');
-  return markdown.split(`\`\`\`${language}\n`)[1].split('```')[0];
+  return [...markdown.matchAll(/```html\n(.*?)```/gs)].find(([, html]) => html.includes(text))[1];
 }
 
 /** Repeats an assertion until it holds, for up to two minutes. */

@@ -2,14 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { SITE, startSite } from './back-end.js';
-import { api, codeOf, eventually, launch, newPage, OUTAGES, REGIONS, signIn } from './fixtures.js';
+import { api, eventually, htmlOf, launch, newPage, OUTAGES, REGIONS, signIn } from './fixtures.js';
 
-const PAGE = codeOf('web.md', 'html');
+const PAGE = htmlOf('web.md', '<!doctype');
+const ELEMENTS = /<like-button.*<\/comment-list>/s;
 /** Less than the client's request timeout, so a page that waits for a silent region fails. */
 const PROMPT_MS = 8_000;
 
-const pages = { '/': () => PAGE };
+const pages = { '/': PAGE };
 let site;
 let browser;
 
@@ -91,7 +93,7 @@ test('a feed of 50 posts scrolls from top to bottom without an error', async (t)
     await api(region, 'POST', `/v1/posts/${post}/likes`, { user });
     await api(region, 'POST', `/v1/posts/${post}/comments`, { user, body: { text: `On ${post}` } });
   }
-  pages['/feed'] = () => PAGE.replace(/<like-button.*<\/comment-list>/s, (elements) => posts
+  pages['/feed'] = PAGE.replace(ELEMENTS, (elements) => posts
     .map((post) => `<article style="min-height: 300px">${elements.replaceAll('post-7', post)}</article>`).join(''));
   const { page, problems } = await newPage(t, browser, await signIn(browser, 'bob'));
   const statuses = [];
@@ -113,3 +115,40 @@ test('a feed of 50 posts scrolls from top to bottom without an error', async (t)
   t.diagnostic(`${statuses.length} requests`);
   assert.deepEqual([statuses.filter((status) => status >= 400), problems], [[], []]);
 });
+
+/** Runs in the page: collects what the like button shows in each frame. */
+function recordHearts() {
+  globalThis.hearts = [];
+  const record = () => {
+    const element = document.querySelector('like-button');
+    if (element) {
+      const button = [...element.shadowRoot?.querySelectorAll('[aria-pressed]') ?? []].find((each) => each.checkVisibility());
+      const shown = button ? `${button.ariaPressed === 'true' ? '♥' : '♡'} ${button.innerText.replace(/\D/g, '')}` : element.innerText;
+      if (shown !== hearts.at(-1)) hearts.push(shown);
+    }
+    requestAnimationFrame(record);
+  };
+  record();
+}
+
+for (const attribute of ['', 'reactions']) {
+  test(`a server-rendered heart ${attribute && 'with reactions '}does not flicker`, async (t) => {
+    const post = `rendered-${attribute}`;
+    for (const user of ['ann', 'bob']) await api('eu', 'POST', `/v1/posts/${post}/likes`, { user });
+    await eventually(async () => assert.equal((await api('us', 'GET', `/v1/posts/${post}/likes`)).count, 2));
+    const button = htmlOf('web.md', ' liked>').replace('"post-7"', `"${post}" ${attribute}`).replaceAll('42', 2);
+    pages['/rendered'] = PAGE.replace(ELEMENTS, button);
+    const { page, problems } = await newPage(t, browser, await signIn(browser, 'bob'));
+    // Each stage of the load then lasts for several frames.
+    await page.route(/\/(likewise\.js|reactions\.js|likewise-token)$/, (route) => sleep(400).then(() => route.continue()));
+    await page.addInitScript(recordHearts);
+
+    await page.goto(`${SITE}/rendered`, { waitUntil: 'networkidle' });
+    assert.deepEqual(await page.evaluate('hearts'), ['♥ 2']);
+
+    // The button is live, and no longer the server's text.
+    await page.getByRole('button', { pressed: true }).click();
+    await page.waitForFunction("hearts.at(-1) === '♡ 1'");
+    assert.deepEqual(problems, []);
+  });
+}

@@ -57,11 +57,13 @@ export const tests = {
         const { clock, net, again } = world();
         const { opened, FakeSocket } = sockets();
         net.rules.push((request) => (request.origin === down ? failure(request) : undefined));
+        // Discovery ends after the first read is due.
+        net.once(isProbe, () => new Promise((resolve) => clock.setTimeout(() => resolve(response(200, { regions: [] })), 100)));
         net.counts.p = 7;
         const client = again({ regions: true, url: [US, EU], sockets: true, WebSocket: FakeSocket });
         client.watch('p', () => {});
         client.focus('p');
-        await clock.advance(50);
+        await clock.advance(150);
         equal(client.state('p').count, 7, 'count');
         await tapped(client, clock);
         equal(opened.map(({ url }) => new URL(url).host), [new URL(up).host], 'sockets');

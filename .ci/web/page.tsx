@@ -97,6 +97,9 @@ async function shopAndSignIn() {
   await shows('♡ 1');
   await until('a name for screen readers', () => button().ariaLabel === 'Like, 1 like' && button().ariaPressed === 'false');
 
+  document.documentElement.lang = 'de';
+  await until('the bundle has the catalog of the new language', () => button().ariaLabel === 'Gefällt mir, 1 Like');
+
   // Each name tells which users were requested with it.
   const profiles = async (users: string[]) => ({ u1: { name: `Ann of ${users}` } });
   root.render(<LikewiseProvider url={node} profiles={profiles}><Name user="u1" /><Name user="u2" /></LikewiseProvider>);

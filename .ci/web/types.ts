@@ -6,7 +6,7 @@ import * as react from '@likewise/web/react';
 export const declared = {
   web: {
     Likewise: 1, defineCommentList: 1, defineLikeButton: 1, defineLikerList: 1, displayForm: 1, isApproximate: 1,
-    showCount: 1,
+    defineModerationQueue: 1, showCount: 1,
   } satisfies Record<keyof typeof web, 1>,
   react: { LikewiseProvider: 1, useLike: 1, useLikewise: 1, useProfile: 1 } satisfies Record<keyof typeof react, 1>,
   client: {
@@ -29,6 +29,7 @@ export function neverCalled(client: web.Likewise) {
   web.defineLikeButton(new web.Likewise({ url: ['a', 'b'], token: async () => null, fetch }), { name: 'my-like' });
   web.defineCommentList(new web.Likewise({ messages: { nl: { 'comments.reply': 'Reageer', 'comments.count': { other: '{count}' } } } }));
   web.defineLikerList(new web.Likewise({ signIn: '/login', profiles: async () => ({ u1: { name: 'Ann' } }) }));
+  web.defineModerationQueue(client, { posts: async (ids) => new Map(ids.map((id) => [id, { title: id, url: `/posts/${id}` }])) });
   client.like(7, '❤️');
   // @ts-expect-error: no such text
   new web.Likewise({ messages: { de: { answer: 'Antworten' } } });

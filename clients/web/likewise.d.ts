@@ -234,6 +234,25 @@ export function defineLikerList(client: Likewise, options?: ElementOptions): voi
  */
 export function defineLikeButton(client: Likewise, options?: ElementOptions): void;
 
+/** How a post is shown to moderators. */
+export interface PostLink {
+  /** Plain text. */
+  title?: string | null;
+  /** The relative, HTTP or HTTPS URL of the page with the post's comments. */
+  url?: string | URL | null;
+}
+
+/** By post id. A post that is missing is shown by id. */
+export type PostLinks = Record<string, PostLink | null | undefined> | Map<string, PostLink | null | undefined>;
+
+export interface ModerationQueueOptions extends ElementOptions {
+  /** Supplies the titles and URLs of up to 100 posts. */
+  posts?: (posts: string[]) => PostLinks | Promise<PostLinks>;
+}
+
+/** Defines `<moderation-queue>`. Calling it again rebinds the queues to the new client. Does nothing on a server. */
+export function defineModerationQueue(client: Likewise, options?: ModerationQueueOptions): void;
+
 /** Writes a count into an element, and animates a jump for `durationMs` (default: 400). `onShow` gets each visible count. */
 export function showCount(
   element: Element,

@@ -20,7 +20,7 @@ import { Transport } from './likewise/transport.js';
 import './likewise/visitor.js';
 
 export { displayForm, isApproximate, showCount } from './likewise/display.js';
-export { defineCommentList, defineLikeButton, defineLikerList } from './likewise/elements.js';
+export { defineCommentList, defineLikeButton, defineLikerList, defineModerationQueue } from './likewise/elements.js';
 
 /** The client for one user, or for an anonymous viewer, on this page. */
 export class Likewise {

@@ -20,16 +20,14 @@ const SCENES = {
   comments: ({ us }) => shoot("comments", us.http + "/example", { ready: "two-comment-list article", only: ".sides" }),
 
   async moderation({ us }) {
-    const comment = (user, post, text) =>
-      fetch(`${us.http}/v1/posts/${post}/comments`, { method: "POST", headers: { "X-User-Id": user, "Content-Type": "application/json" }, body: JSON.stringify({ text }) });
-    for (const post of ["harbor", "market", "bridge", "garden"]) await comment("mallory", post, `Great ${post}! Buy cheap watches at watches.example`);
-    await comment("alice", "sunrise", "What a view!");
-    await comment("mallory", "sunrise", "Great sunrise! Buy cheap watches at watches.example");
-    const page = await open(us.admin + "/moderation#recent", { ready: "blockquote", width: 900, height: 720 });
-    await page.getByRole("button", { name: "Ban", exact: true }).first().click();
-    await page.getByRole("checkbox").first().check();
-    await save("moderation", page);
-    await page.close();
+    const send = (user, path, body) =>
+      fetch(`${us.http}/v1/posts/${path}`, { method: "POST", headers: { "X-User-Id": user, "Content-Type": "application/json" }, body: JSON.stringify(body) });
+    const comment = async (user, post, body) => (await (await send(user, `${post}/comments`, body)).json()).id;
+    const parent = await comment("cy", "dev-lunch", { text: "I made this last night, and my kids loved it." });
+    const reply = await comment("dev-user-4", "dev-lunch", { text: "Then they have no taste, just like you.", parent });
+    await send("cy", `dev-lunch/comments/${reply}/reports`, { reason: "Insulting" });
+    for (let i = 0; i < 30; i++) await comment(`dev-user-${30 + i}`, i < 4 ? `post-${i}` : "dev-cats", { text: "Cheap watches, today only! https://watches.example" });
+    await shoot("moderation", us.http + "/example#moderation", { ready: "moderation-queue summary", only: "moderation-queue" });
   },
 
   async "first-heart"({ us }) {

@@ -29,13 +29,15 @@ function profileIn(found, user) {
 }
 
 /** The names, avatars and profile links of users, which are requested in batches and kept as long as the client. */
-class Profiles {
+export class Profiles {
   #options;
+  #optionName;
   #entries = new Map(); // by user: {profile, settled, retryAt}
   #batch = null; // {users, settled}, while it still accepts users
   #listeners = new Set();
 
-  constructor(options) {
+  constructor(options, optionName = 'profiles') {
+    this.#optionName = optionName;
     this.#options = options;
   }
 
@@ -82,7 +84,7 @@ class Profiles {
       if (Array.isArray(found) || typeof found !== 'object') throw new TypeError('expected an object or a Map by user id');
       for (const user of users) this.#entries.get(user).profile = profileIn(found, user);
     } catch (e) {
-      console.warn('likewise: the option `profiles` failed, so ids are shown instead of names', e);
+      console.warn(`likewise: the option \`${this.#optionName}\` failed, so ids are shown instead of names`, e);
       for (const user of users) this.#entries.get(user).retryAt = this.#options.now() + RETRY_MS;
       return;
     }
@@ -123,9 +125,9 @@ export function showAvatar(element, user, { name, avatar }) {
 
 /**
  * Creates the link or the button that leads to the page's sign-in, or returns null if there is none. With `keepsPage`,
- * a link opens a new tab, because leaving the page would lose a draft.
+ * a link opens a new tab, because leaving the page would lose a draft. `onClosed` follows the page's dialog.
  */
-export function signInControl(client, text, { keepsPage = false } = {}) {
+export function signInControl(client, text, { keepsPage = false, onClosed } = {}) {
   const internals = internalsOf(client);
   const { signIn } = internals.options();
   if (!signIn) return null;
@@ -133,6 +135,7 @@ export function signInControl(client, text, { keepsPage = false } = {}) {
   const onclick = async () => {
     await signIn();
     internals.reload();
+    onClosed?.();
   };
   return h('button', { part: 'sign-in', type: 'button', onclick }, text);
 }

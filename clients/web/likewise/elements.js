@@ -1,4 +1,4 @@
-// The custom elements `<like-button>`, `<comment-list>` and `<liker-list>`. All but a plain button loads on demand.
+// The custom elements of the client. All but a plain `<like-button>` load on demand.
 
 import { displayForm, showCount } from './display.js';
 
@@ -116,7 +116,7 @@ function heartIcon() {
  * `build` is called with each new instance and returns a function of post, client and options, which starts rendering
  * the post and returns the cleanup functions.
  */
-function define(name, binding, build) {
+function define(name, binding, build, needsPost = true) {
   if (!globalThis.customElements) return; // server-side rendering; the browser runs this again
   const defined = customElements.get(name);
   if (defined?.rebind) {
@@ -138,7 +138,7 @@ function define(name, binding, build) {
       this.disconnectedCallback(); // attributeChangedCallback runs first when an existing element is upgraded
       connected.add(this);
       const post = this.getAttribute('post');
-      if (post) this.#cleanups = [...this.#start(post, ...binding), watchLanguage(this, () => this.connectedCallback())];
+      if (post || !needsPost) this.#cleanups = [...this.#start(post, ...binding), watchLanguage(this, () => this.connectedCallback())];
     }
 
     disconnectedCallback() {
@@ -256,4 +256,11 @@ export function defineLikerList(initialClient, { name = 'liker-list', ...given }
   define(name, [initialClient, given], (element) => (...args) => [
     attach(import('./likers.js'), element, ...args),
   ]);
+}
+
+/** Defines `<moderation-queue>`, in the same way. */
+export function defineModerationQueue(initialClient, { name = 'moderation-queue', ...given } = {}) {
+  define(name, [initialClient, given], (element) => (...args) => [
+    attach(import('./moderation.js'), element, ...args),
+  ], false);
 }

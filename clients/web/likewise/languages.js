@@ -4,7 +4,17 @@ import { BUTTON, fill, inherited } from './elements.js';
 
 // Bundlers need literal paths.
 const FILES = {
+  ar: () => import('./messages-ar.js'),
+  de: () => import('./messages-de.js'),
   en: () => import('./messages-en.js'),
+  es: () => import('./messages-es.js'),
+  fr: () => import('./messages-fr.js'),
+  hi: () => import('./messages-hi.js'),
+  id: () => import('./messages-id.js'),
+  ja: () => import('./messages-ja.js'),
+  pt: () => import('./messages-pt.js'),
+  ru: () => import('./messages-ru.js'),
+  zh: () => import('./messages-zh.js'),
 };
 
 const catalogs = new Map(); // promises by language

@@ -24,6 +24,7 @@ form { display: grid; gap: .45em; grid-template-columns: minmax(0, 1fr) }
 li form { margin: .4em 0 }
 textarea { width: 100%; min-height: 2.7em; max-height: 16em; padding: .55em .75em; field-sizing: content; resize: vertical;
   border: 1px solid color-mix(in srgb, currentColor 50%, transparent); border-radius: .6em }
+textarea:placeholder-shown { direction: inherit } /* dir=auto would make an empty field left-to-right */
 textarea::placeholder { color: var(--muted) }
 .buttons { justify-content: end; gap: .3em }
 .buttons [part=note]:not(:empty) { flex-basis: 100% }
@@ -65,3 +66,39 @@ svg { width: 1.2em; height: 1.2em; fill: none; stroke: currentColor; stroke-widt
 [part=replies] [part=comment] { margin-top: .4em }
 [part=replies] > button { margin-inline-start: -.55em; font-weight: 600 }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }`;
+
+/** Only the button that confirms a destructive action is red. */
+export const MODERATION_STYLE = `
+.tabs { display: flex; flex-wrap: wrap; border-bottom: 1px solid var(--line) }
+[part=tab] { min-height: 2.75em; padding: 0 .9em; margin-bottom: -1px; border-bottom: 3px solid transparent; border-radius: 0; font-size: 1em; color: var(--muted) }
+[part=tab][aria-current] { border-color: currentColor; color: inherit; font-weight: 600 }
+.tabs:not([hidden]) + [part=title] { margin-top: .8em }
+[part=title] { overflow-wrap: anywhere }
+[part=item] { margin-top: .8em; padding: 1em; border: 1px solid var(--line); border-radius: .7em }
+article, fieldset, dialog[open] { display: grid; gap: .55em; grid-template-columns: minmax(0, 1fr); overflow-wrap: anywhere }
+:is(article, dialog) > :empty:not(progress) { position: absolute }
+[part=post] a { text-decoration: underline }
+.row { display: flex; flex-wrap: wrap; align-items: center; gap: .4em .5em }
+.label { font-size: .875em; color: var(--muted) }
+[part~=badge] { padding: .1em .65em; border: 1px solid var(--line); border-radius: 1em; font-size: .8em }
+[part~=reason] { border-color: transparent; background: color-mix(in srgb, #e8a200 28%, transparent); font-weight: 600 }
+blockquote { margin: 0; white-space: pre-wrap; overflow: hidden }
+blockquote[part=text] { max-height: none; overflow: hidden; padding: .6em .8em; border-radius: .4em; background: color-mix(in srgb, currentColor 7%, transparent) }
+[part=quote] { width: fit-content; font-size: .875em }
+[part=context] { padding-inline-start: .8em; border-inline-start: 3px solid var(--line) }
+[part~=action] { min-height: 2.75em; padding: 0 1em; border: 1px solid color-mix(in srgb, currentColor 45%, transparent); font-weight: 600 }
+[part~=action]:is([part~=copies], [part~=author]) { padding: 0 .5em; border-color: transparent; font-weight: inherit; text-decoration: underline }
+[part=item]:has(> details) > article [part~=copies] { padding: 0 1em; border: 2px solid; font-weight: 600; text-decoration: none }
+[part~=confirm], [part~=confirm]:hover { border-color: transparent; background: #b3261e; color: #fff; outline-color: CanvasText }
+summary { width: fit-content; margin-top: .5em; padding: .4em 0; font-weight: 600; cursor: pointer }
+details article { margin-top: .8em; padding-top: .8em; border-top: 1px solid var(--line) }
+dialog { width: min(36em, 100vw - 1.5em); max-width: none; padding: 1.2em; border: 1px solid var(--line); border-radius: .8em }
+dialog::backdrop { background: #0008 }
+dialog [part=note][data-bad] { color: inherit }
+dialog ol { max-height: 30vh; overflow: hidden auto; padding: .3em .6em; border: 1px solid var(--line); border-radius: .4em; font-size: .875em }
+dialog li { padding: .3em 0 }
+fieldset { margin: 0; padding: 0; border: 0; min-width: 0 }
+label { display: flex; align-items: center; gap: .5em; min-height: 2.4em }
+input { flex: none; width: 1.25em; height: 1.25em; margin: 0; font: inherit }
+select { width: fit-content; min-height: 2.75em }
+progress { width: 100% }`;

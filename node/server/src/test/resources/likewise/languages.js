@@ -43,6 +43,38 @@ export const tests = {
     equal(performance.getEntriesByType('resource').filter(({ name }) => /likewise\/(languages|messages)/.test(name)), []);
   },
 
+  async 'every catalog is used, and has every key, placeholder and plural category'() {
+    const languages = (await (await fetch('/client-files')).text()).match(/(?<=messages-)\w+/g);
+    ok(languages.length > 10, `${languages}`);
+    const catalogOf = async (language) => (await import(new URL(`likewise/messages-${language}.js`, import.meta.resolve('likewise')))).default;
+    const placeholders = (text) => [...text.match(/{\w+}/g) ?? []].sort();
+    const english = await catalogOf('en');
+    for (const language of languages) {
+      const catalog = await catalogOf(language);
+      equal(Object.keys(catalog).sort(), Object.keys(english).sort(), language);
+      const categories = new Intl.PluralRules(language).resolvedOptions().pluralCategories.sort();
+      for (const [key, message] of Object.entries(catalog)) {
+        const what = `${language} ${key}`;
+        if (message.other) equal(Object.keys(message).sort(), categories, what);
+        const expected = placeholders(english[key].other ?? english[key]);
+        for (const [category, text] of Object.entries(message.other ? message : { other: message })) {
+          // Arabic has words for none, one and two.
+          const isSpelledOut = language === 'ar' && ['zero', 'one', 'two'].includes(category) && !text.includes('{count}');
+          equal(placeholders(isSpelledOut ? `${text}{count}` : text), expected, what);
+        }
+      }
+      const { text } = await shown(defineCommentList, { lang: `${language}-CH` });
+      equal(text('send').replace(/\p{Cf}/gu, ''), catalog['comments.send'], language);
+    }
+  },
+
+  async 'an override precedes the catalog of its own language only'() {
+    const messages = { de: { 'comments.send': 'Senden' }, en: { 'comments.reply': 'Respond' } };
+    const { text, awaitText } = await shown(defineCommentList, { lang: 'de' }, { messages });
+    await awaitText('reply', 'Antworten');
+    equal(['send', 'title', 'time'].map(text), ['Senden', '2 Kommentare', 'vor 5 Minuten']);
+  },
+
   async 'a message comes from the most specific language that has it'() {
     const messages = {
       'nl-BE': { 'comments.send': 'Plaats' },

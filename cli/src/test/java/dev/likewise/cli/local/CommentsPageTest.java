@@ -10,10 +10,6 @@ import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -328,123 +324,18 @@ class CommentsPageTest {
         awaitValue("call('x', 'GET', '/v1/posts/hosted/comments').then(({ comments }) => comments[0].pinned)", true);
     }
 
-    /** The moderation page may connect only to the admin port, so this does not go through the browser. */
-    private void edit(String user, String post, String id) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(us() + "/v1/posts/" + post + "/comments/" + id))
-                .header("X-User-Id", user)
-                .header("Content-Type", "application/json")
-                .method("PATCH", BodyPublishers.ofString("{\"text\":\"edited\"}"))
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .sendAsync(request, BodyHandlers.discarding())
-                        .join()
-                        .statusCode())
-                .isEqualTo(200);
-    }
-
-    private static int comment(JsonObject node, String user) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node.text("http") + "/v1/posts/spammed/comments"))
-                .header("X-User-Id", user)
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString("{\"text\":\"again\"}"))
-                .build();
-        return HttpClient.newHttpClient()
-                .sendAsync(request, BodyHandlers.discarding())
-                .join()
-                .statusCode();
-    }
-
     @Test
-    void aModeratorWorksThroughTheQueue() {
-        URI queue = URI.create(nodes.get(0).text("admin") + "/moderation");
+    void theExampleLetsAModeratorHideAReportedComment() {
         given("""
-                await add('troll', 'judged', `%s`);
-                await call('owner', 'PUT', '/v1/posts/worded/settings', { author: 'owner', hide_count: false });
-                await call('owner', 'PUT', '/v1/me/hidden-words', { words: ['spam'] });
-                for (let i = 0; i < 21; i++) await add('s' + i, 'worded', 'spam ' + i);""".formatted(HOSTILE));
-        openAs("reader", "<comment-list post=judged></comment-list>");
-        clickButton("Report");
-        send("<i>rude</i>");
-        awaitTexts("article > [part=note]", "Reported. Thank you.");
+                const id = await add('troll', 'dev-lunch', 'Looks awful');
+                await call('ben', 'POST', `/v1/posts/dev-lunch/comments/${id}/reports`, { reason: 'rude' });""");
+        open(URI.create(us() + "/example"));
+        browser.script("document.querySelector('moderation-queue').scrollIntoView()");
+        awaitValue("texts('[part=post], blockquote', 'moderation-queue')", "Soup for a cold day|Looks awful|rude");
 
-        open(URI.create(nodes.get(0).text("admin")));
-        browser.click("a[href='/moderation']");
-        browser.awaitTrue("document.querySelectorAll('blockquote').length === 20");
-        browser.script(HELPERS, us());
-        assertThat(browser.find(".queue li").getText()).contains("troll on judged", "1 report", HOSTILE, "<i>rude</i>");
-        assertFitsAPhoneAndHasNames();
-        clickButton("Show more");
-        awaitValue("all('blockquote').length", 22L);
-
-        browser.expectError("409");
-        edit("troll", "judged", browser.find(".queue li").getDomAttribute("data-id"));
-        clickButton("Approve");
-        awaitValue("focused().querySelector('blockquote')?.textContent", "edited");
-        assertThat(browser.find(".queue li").getText()).contains("Text when it was reported:", HOSTILE, "decide again");
-
-        clickButton("Delete");
-        clickButton("Delete permanently");
-        awaitValue("focused().querySelector('blockquote').textContent", "spam 0");
-        press(Keys.TAB, Keys.TAB, Keys.ENTER);
-        awaitValue("all('blockquote').length", 20L);
-        browser.script("all('button').filter((button) => button.textContent === 'Hide').forEach((b) => b.click())");
-        browser.awaitText(".empty h3", "No comments to review");
-        open(queue);
-        browser.awaitText(".empty h3", "No comments to review");
-
-        given("");
-        awaitValue(
-                "Promise.all(['judged', 'worded'].map((post) => call('x', 'GET', `/v1/posts/${post}/comments`)))"
-                        + ".then((found) => found.flatMap(({ comments }) => comments.map(({ text }) => text)))",
-                List.of("spam 0"));
-    }
-
-    @Test
-    void aModeratorReadsAReportedCommentThatItsAuthorHasDeleted() {
-        given("""
-                const base = '/v1/posts/threatened/comments';
-                const { id } = await call('abuser', 'POST', base, { text: 'a threat' });
-                await call('victim', 'POST', `${base}/${id}/reports`, { reason: 'afraid' });
-                await call('abuser', 'DELETE', `${base}/${id}`);""");
-        open(URI.create(nodes.get(0).text("admin") + "/moderation"));
-        browser.awaitText("blockquote", "a threat");
-        browser.script(HELPERS, us());
-        assertThat(browser.find(".queue li").getText())
-                .contains("abuser on threatened", "deleted after the report", "afraid", "Ban")
-                .doesNotContain("Approve");
-
-        clickButton("Close reports");
-        clickButton("Discard the text");
-
-        browser.awaitText(".empty h3", "No comments to review");
-    }
-
-    @Test
-    void aModeratorFindsUnreportedSpamHidesItBansItsAuthorAndLiftsTheBan() {
-        given("for (let i = 0; i < 3; i++) await add('a&b/#1', 'spammed' + i, 'unreported ' + i);");
-        open(URI.create(nodes.get(0).text("admin") + "/moderation"));
-        browser.click("a[href='#recent']");
-        browser.awaitText("blockquote", "unreported 2");
-        browser.script(HELPERS, us());
         clickButton("Hide");
-        browser.awaitText(".badge", "hidden");
 
-        browser.click(".about a");
-        browser.awaitText("h2", "Comments of a&b/#1");
-        awaitValue("all('blockquote').length", 3L);
-        clickButton("Ban");
-        browser.click("input[type=checkbox]");
-        assertFitsAPhoneAndHasNames();
-        clickButton("Ban user");
-        awaitTexts(".badge", "hidden|author banned|hidden|author banned|hidden|author banned");
-        await().until(() -> comment(nodes.get(1), "a&b/#1") == 403);
-
-        browser.click("a[href='#bans']");
-        browser.awaitText(".about a", "a&b/#1");
-        assertFitsAPhoneAndHasNames();
-        clickButton("Lift ban");
-        browser.awaitText(".empty h3", "Nobody is banned");
-        await().until(() -> comment(nodes.get(1), "a&b/#1") == 201);
+        awaitValue("call('x', 'GET', '/v1/posts/dev-lunch/comments').then(({ count }) => count)", 0L);
     }
 
     @Test

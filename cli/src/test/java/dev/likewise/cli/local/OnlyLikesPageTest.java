@@ -126,15 +126,4 @@ class OnlyLikesPageTest {
 
         browser.find(".tab:not([hidden]) tbody td");
     }
-
-    @Test
-    void moderationPageNamesTheSettingInsteadOfAskingForAToken() {
-        browser.expectError(REJECTED);
-        browser.open(URI.create(node.text("admin") + "/moderation"));
-
-        browser.awaitText("main h2", "Comments are turned off");
-        assertThat(browser.find("main").getText()).contains("add comments to the setting features");
-        assertThat(browser.all("form, main button, main a")).isEmpty();
-        browser.assertAccessible("moderation");
-    }
 }

@@ -75,8 +75,7 @@ class TutorialsTest {
         "docs/how-to/integrate/comments.md, Post a comment; List comments; Like and edit comments; Add reactions;"
                 + " Render a feed",
         "docs/how-to/integrate/liked-by.md, Get a sample of likers; Supply the follows; List all likers",
-        "docs/how-to/integrate/moderation.md, Open the moderation page; Review the queue; Stop a spammer;"
-                + " Give authors control",
+        "docs/how-to/integrate/moderation.md, Try it; Moderate through the API; Give authors control",
         "docs/how-to/integrate/viewers.md, Count viewers; List trending posts",
         "docs/how-to/integrate/other-languages.md, Call the API over plain HTTP"
     })

@@ -71,10 +71,7 @@ public enum Console {
     /** Cached for all nodes of the process, because compressing the files is slow. */
     private static final Map<Console, List<RouteSpec>> ROUTES = new ConcurrentHashMap<>();
 
-    /**
-     * Returns the routes for the page at {@code /}, its files under {@code /console/} and, on the admin port, the
-     * moderation page.
-     */
+    /** Returns the routes for the page at {@code /} and its files under {@code /console/}. */
     public List<RouteSpec> routes() {
         return ROUTES.computeIfAbsent(this, Console::load);
     }
@@ -82,9 +79,6 @@ public enum Console {
     private List<RouteSpec> load() {
         List<RouteSpec> routes = new ArrayList<>();
         routes.add(route("/", Media.HTML, page(BASE, name().toLowerCase(Locale.ROOT), "")));
-        if (this == OPERATOR || this == GATEWAY) {
-            routes.add(route("/moderation", Media.HTML, page(BASE, "moderation", "")));
-        }
         routes.addAll(runbooksAndFiles(BASE, FILES));
         return List.copyOf(routes);
     }

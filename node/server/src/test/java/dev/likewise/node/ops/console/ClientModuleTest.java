@@ -42,6 +42,7 @@ class ClientModuleTest {
         pages = new PageServer("likewise");
         node = new RunningNode(TestSettings.with(Limits.DEFAULT, TestSettings.TIMEOUTS, List.of(pages.origin())));
         pages.put("/display-forms", displayForms());
+        pages.put("/client-files", String.join(" ", StaticResource.CLIENT_FILES));
     }
 
     @AfterAll
@@ -151,6 +152,11 @@ class ClientModuleTest {
     @TestFactory
     Stream<DynamicTest> elementsSpeakTheLanguageOfThePage() {
         return testsOf("languages");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> moderationSurvivesFailuresOfTheNodes() {
+        return testsOf("moderation");
     }
 
     @Test

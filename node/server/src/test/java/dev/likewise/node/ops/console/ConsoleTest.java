@@ -77,8 +77,6 @@ class ConsoleTest {
     void pageIdentifiesItsPort() {
         assertThat(running.get("/").body()).contains("data-mode=\"development\"");
         assertThat(admin("/").body()).contains("data-mode=\"operator\"");
-        assertThat(admin("/moderation").body()).contains("data-mode=\"moderation\"");
-        assertThat(running.get("/moderation").statusCode()).isEqualTo(404);
     }
 
     @Test
@@ -169,8 +167,6 @@ class ConsoleTest {
     void pageNeedsNoTokenEvenIfItsDataDoes() {
         try (RunningNode guarded = TestNodes.withAdminToken()) {
             assertThat(guarded.call("GET", guarded.adminUri("/"), "").statusCode())
-                    .isEqualTo(200);
-            assertThat(guarded.call("GET", guarded.adminUri("/moderation"), "").statusCode())
                     .isEqualTo(200);
             assertThat(guarded.call("GET", guarded.adminUri("/console/main.js"), "")
                             .statusCode())

@@ -232,20 +232,6 @@ class ClusterHealthTest {
     }
 
     @Test
-    void moderationPageNamesTheSettingIfCommentsAreDisabled() {
-        browser.expectError("403");
-        try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.bootstrap(cluster.config("us").with("features", "likes"));
-
-            browser.open(URI.create(admin(us) + "/moderation"));
-
-            browser.awaitTrue(
-                    "document.querySelector('main.queue')?.textContent.includes('add comments to the setting features')");
-            browser.open(URI.create("about:blank"));
-        }
-    }
-
-    @Test
     void pagesNameTheCallerAndOfferOnlyWhatItsRoleAllows() throws Exception {
         Path token = TestAuthority.write(dir.resolve("token"), TOKEN);
         Path secret = TestAuthority.write(dir.resolve("secret"), TestTokens.SECRET);
@@ -264,14 +250,9 @@ class ClusterHealthTest {
             browser.click("nav a:last-child");
             browser.open(URI.create("about:blank"));
             browser.open(URI.create(admin(us) + "/#tab=members"));
-            signIn(TestCredentials.ADMIN, "Moderation|Runbooks|test (admin)|Sign out");
+            signIn(TestCredentials.ADMIN, "Runbooks|test (admin)|Sign out");
             browser.awaitText(".tab button", "Retire\u2026");
             browser.awaitText(".side button", "Audit everything now");
-
-            browser.click("nav a:first-child");
-            awaitNavigation("Health|test (admin)|Sign out");
-            browser.click(".top a:last-child");
-            signIn(TestTokens.longLived("Zo\u00eb & co", "moderate"), "Zo\u00eb & co (moderator)|Sign out");
             browser.open(URI.create("about:blank"));
         }
     }

@@ -3,7 +3,7 @@ import { duration, fill, h, masthead, plural, table, timeOfDay } from "./dom.js"
 import { certificateRows, makeHealth, sentence } from "./health.js";
 import { Metrics } from "./metrics.js";
 import { clientFor, every } from "./net.js";
-import { ensureAuthorized, hasRole, withSignOut } from "./token.js";
+import { ensureAuthorized, withSignOut } from "./token.js";
 
 const POLL_MS = 2000;
 
@@ -18,7 +18,7 @@ export async function main() {
   const facts = table("This gateway", ["Property", "Value"]);
   facts.element.classList.add("facts");
   const details = [h("section", {}, links.element), h("div", { className: "side" }, h("section", {}, facts.element))];
-  document.body.append(withSignOut(masthead("gateway", { ...(hasRole("moderator") && { Moderation: "/moderation" }), Runbooks: "/console/runbooks" })), h("main", { className: "operator" }, health.element, ...details));
+  document.body.append(withSignOut(masthead("gateway", { Runbooks: "/console/runbooks" })), h("main", { className: "operator" }, health.element, ...details));
   every(() => POLL_MS, async () => {
     try {
       const [status, scrape] = await Promise.all([gateway.get("/v1/admin/status"), gateway.text("/metrics")]);

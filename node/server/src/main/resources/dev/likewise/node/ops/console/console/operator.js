@@ -22,7 +22,7 @@ const known = { health: null, status: null, down: null };
 
 /** Starts to show the node that served this page. */
 export async function main() {
-  if (!(await ensureAuthorized(node, "/v1/admin/health", "Moderators sign in at /moderation. Here, use a token with the role operator or admin."))) return;
+  if (!(await ensureAuthorized(node, "/v1/admin/health", "Use a token with the role operator or admin."))) return;
   const { settings } = await node.get("/v1/admin/config");
   const facts = makeFacts();
   const replication = makeReplication();
@@ -88,7 +88,7 @@ async function pollDetails() {
 
 function makeBar(settings) {
   const insecure = settings.insecure === "true" ? h("span", { className: "badge bad", text: "insecure" }) : null;
-  return masthead("cluster " + settings.cluster, { ...(hasRole("moderator") && { Moderation: "/moderation" }), Runbooks: "/console/runbooks" }, insecure);
+  return masthead("cluster " + settings.cluster, { Runbooks: "/console/runbooks" }, insecure);
 }
 
 /** Formats counts by name, without the zeros: "2 active, 1 away". */

@@ -21,5 +21,5 @@ def user: {
     }
   ],
   clientScopeMappings: {likewise: [{client: "web", roles: ["moderate"]}]},
-  users: [("ann", "bob", "user\(range(30))" | user), ("mod" | user + {clientRoles: {likewise: ["moderate"]}})]
+  users: [("ann", "bob", "user\(range(10))", "spammer\(range(30))" | user), ("mod" | user + {clientRoles: {likewise: ["moderate"]}})]
 }

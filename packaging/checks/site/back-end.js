@@ -1,4 +1,4 @@
-// https://www.example: static files, and the three routes that the website guide asks of a back end.
+// https://www.example: static files, and the routes that the website guide and the moderation guide ask of a back end.
 
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -20,6 +20,9 @@ export async function accessToken(grant) {
 /** The site's name for a user, such as "Ann Example" for "id-ann". */
 const nameOf = (id) => `${id[3].toUpperCase()}${id.slice(4)} Example`;
 
+/** Returns a route that describes each id of its query. */
+const byId = (describe) => (query) => [200, {}, JSON.stringify(Object.fromEntries(query.getAll('id').map((id) => [id, describe(id)])))];
+
 /** Starts the server. `pages` maps a path to its HTML. */
 export async function startSite(scratch, pages) {
   const tokens = new Map(); // by cookie
@@ -31,7 +34,8 @@ export async function startSite(scratch, pages) {
       return [302, { Location: query.get('state'), 'Set-Cookie': `${cookie}; Secure; HttpOnly` }];
     },
     '/likewise-token': (_, token) => [token ? 200 : 401, {}, token],
-    '/profiles': (query) => [200, {}, JSON.stringify(Object.fromEntries(query.getAll('id').map((id) => [id, { name: nameOf(id) }])))],
+    '/profiles': byId((id) => ({ name: nameOf(id) })),
+    '/posts': byId((id) => ({ title: `About ${id}`, url: `/blog/${id}` })),
     '/favicon.ico': () => [204],
   };
   const respond = async ({ pathname, searchParams }, token) => {

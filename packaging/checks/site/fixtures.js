@@ -61,15 +61,15 @@ export const launch = () => chromium.launch({
   args: ['--no-proxy-server'],
 });
 
-/** Signs a user in through the link of a comment list and Keycloak's form. Resolves to the site's cookies. */
-export async function signIn(browser, user) {
+/** Signs a user in through the link of an element and Keycloak's form. Resolves to the site's cookies. */
+export async function signIn(browser, user, path = '/') {
   const page = await browser.newPage();
-  await page.goto(SITE);
-  await page.locator('comment-list').getByRole('link', { name: 'Sign in' }).click();
+  await page.goto(SITE + path);
+  await page.locator('comment-list, moderation-queue').getByRole('link', { name: 'Sign in' }).click();
   await page.locator('#username').fill(user);
   await page.locator('#password').fill('secret');
   await page.locator('#password').press('Enter');
-  await page.waitForURL(`${SITE}/`);
+  await page.waitForURL(SITE + path);
   const cookies = await page.context().cookies(SITE);
   await page.close();
   return cookies;

@@ -152,3 +152,46 @@ for (const attribute of ['', 'reactions']) {
     assert.deepEqual(problems, []);
   });
 }
+
+test('a moderator judges a reply, removes an advertisement, bans its authors and lifts a ban', async (t) => {
+  const comment = (user, post, body) => api('eu', 'POST', `/v1/posts/${post}/comments`, { user, body });
+  const parent = await comment('ann', 'harbor', { text: 'What a view!' });
+  const reply = await comment('bob', 'harbor', { text: 'You know nothing.', parent: parent.id });
+  await api('eu', 'POST', `/v1/posts/harbor/comments/${reply.id}/reports`, { user: 'ann', body: { reason: 'Rude' } });
+  for (let i = 0; i < 30; i += 1) await comment(`spammer${i}`, `harbor-${i % 3}`, { text: `Cheap watches for $${i} at https://watches.example/${i}` });
+  const moderated = (region, list) => api(region, 'GET', `/v1/moderation/${list}?limit=50`, { user: 'mod' });
+  const copiesIn = async (region) => (await moderated(region, 'comments')).comments.filter(({ text }) => text.includes('watches'));
+  await eventually(async () => assert.equal((await copiesIn('us')).length, 30));
+
+  const [client] = /new Likewise\(.*\}\);/s.exec(PAGE);
+  pages['/moderation'] = `<!doctype html><meta charset="utf-8">${htmlOf('moderation.md', '<moderation-queue').replace(/new Likewise.*/, () => client)}`;
+  const { page, problems } = await newPage(t, browser, await signIn(browser, 'mod', '/moderation'));
+  const click = (scope, name) => scope.getByRole('button', { name }).first().click();
+  await page.goto(`${SITE}/moderation`);
+
+  const report = page.getByRole('article').filter({ hasText: 'You know nothing.' });
+  for (const text of ['About harbor', 'Ann Example', 'What a view!', 'Bob Example', 'Rude']) await report.getByText(text).waitFor();
+  await click(report, 'Hide');
+  await report.waitFor({ state: 'detached' });
+
+  await click(page, 'Remove all copies');
+  await page.getByRole('checkbox', { name: /^Also ban .*30/ }).check();
+  await click(page, 'Delete 30 comments');
+  await page.getByText('No comments to review').waitFor();
+
+  await page.locator('[value=bans]').click();
+  const ban = page.getByRole('article').filter({ hasText: 'Spammer7 Example' });
+  await click(ban, 'Lift ban');
+  await ban.waitFor({ state: 'detached' });
+
+  assert.deepEqual(problems, []);
+  for (const region of REGIONS) {
+    await eventually(async () => {
+      assert.equal((await api(region, 'GET', `/v1/posts/harbor/comments/${reply.id}`, { user: 'mod' })).status, 'filtered');
+      assert.deepEqual([await copiesIn(region), (await moderated(region, 'bans')).bans.length], [[], 29]);
+    });
+  }
+  await comment('spammer7', 'harbor', { text: 'Sorry.' });
+  await assert.rejects(comment('spammer8', 'harbor', { text: 'Sorry.' }), /403/);
+  await assert.rejects(api('eu', 'GET', '/v1/moderation/queue', { user: 'ann' }), /403/);
+});

@@ -364,6 +364,7 @@ class NoninterferenceTest {
                 case "posts", "targets" -> List.of("@open,@hidden,@OWNER");
                 case "account" -> List.of("@outsider");
                 case "user", "actor", "other", "follows", "author" -> List.of("@eve");
+                case "text_key" -> List.of("0".repeat(32));
                 case "relation" -> RELATIONS;
                 case "reaction" ->
                     Stream.of("👍", "😡")
@@ -417,7 +418,7 @@ class NoninterferenceTest {
                 case "PUT /v1/posts/{post}/settings" -> "{\"author\":\"@OWNER\",\"hide_count\":true}";
                 case "PUT /v1/posts/{post}/comment-settings" -> "{\"comments\":\"on\"}";
                 case "POST /v1/posts/{post}/comments" -> "{\"text\":\"third\"}";
-                case "PUT /v1/posts/{post}/comments/{id}/status" ->
+                case "PUT /v1/posts/{post}/comments/{id}/status", "PUT /v1/moderation/comments/{id}/status" ->
                     "{\"status\":\"visible\",\"version\":\"" + Comment.versionOf("second") + "\"}";
                 default -> EXAMPLES.get(operation.name()).call().body();
             };

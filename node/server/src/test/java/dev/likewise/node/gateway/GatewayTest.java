@@ -39,6 +39,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -120,7 +121,7 @@ class GatewayTest {
                         .json()
                         .required("likers"))
                 .extracting(liker -> liker.required("user").textValue())
-                .isEqualTo(all.stream().sorted().toList());
+                .isEqualTo(IntStream.range(0, 7).mapToObj(i -> all.get(6 - i)).toList());
         assertThat(call(a.httpAddress(), "POST", "/v1/posts/p/likes", all.get(6), "")
                         .status())
                 .isEqualTo(421);

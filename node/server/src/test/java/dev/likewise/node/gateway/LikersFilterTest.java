@@ -120,12 +120,21 @@ class LikersFilterTest {
         as(user(0)).ok("POST", "/v1/posts/p/likes", "{\"reaction\":\"❤️\"}");
         as(user(3)).ok("DELETE", "/v1/posts/p/likes", "");
 
-        assertThat(pages("me", "limit=3")).containsExactly("u00000❤️ u00001❤️ u00002👍", "u00004👍 u00005❤️");
-        assertThat(pages("me", HEART + "&limit=2")).containsExactly("u00000❤️ u00001❤️", "u00005❤️");
-        assertThat(pages("me", "reaction=%F0%9F%91%8D&limit=2")).containsExactly("u00002👍 u00004👍");
+        assertThat(pages("me", "limit=3")).containsExactly("u00005❤️ u00004👍 u00002👍", "u00001❤️ u00000❤️");
+        assertThat(pages("me", HEART + "&limit=2")).containsExactly("u00005❤️ u00001❤️", "u00000❤️");
+        assertThat(pages("me", "reaction=%F0%9F%91%8D&limit=2")).containsExactly("u00004👍 u00002👍");
         assertThat(as("me").call("GET", "/v1/posts/p/likers?cursor=" + firstCursor("me", HEART + "&limit=1"), "")
                         .body())
                 .contains("cursor: does not belong to this list");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void longestSortedListBeginsWithTheNewest(boolean throughGateway) throws Exception {
+        start(throughGateway);
+        importLikes(5_000, i -> i % 2_000 == 999 ? 1 : 0);
+
+        assertThat(pages("me", HEART + "&limit=2")).containsExactly("u04999❤️ u02999❤️", "u00999❤️");
     }
 
     @ParameterizedTest
@@ -156,6 +165,6 @@ class LikersFilterTest {
 
         eventually(() -> assertThat(pages("me", "")).containsExactly("u00000👍 u00001❤️ u00002👍"));
         assertThat(pages("me", HEART)).containsExactly("u00001❤️");
-        assertThat(pages("ann", HEART)).containsExactly("u00001❤️ u00003❤️ u00005❤️ u00007❤️");
+        assertThat(pages("ann", HEART)).containsExactly("u00007❤️ u00005❤️ u00003❤️ u00001❤️");
     }
 }

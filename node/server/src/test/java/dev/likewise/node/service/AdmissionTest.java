@@ -80,6 +80,7 @@ public class AdmissionTest {
     private static final Set<String> MODERATION = Set.of(
             "PUT /v1/posts/{post}/comments/{id}/pin",
             "PUT /v1/posts/{post}/comments/{id}/status",
+            "PUT /v1/moderation/comments/{id}/status",
             "POST /v1/posts/{post}/comments/{id}/appeal",
             "POST /v1/posts/{post}/comments/{id}/reports");
 

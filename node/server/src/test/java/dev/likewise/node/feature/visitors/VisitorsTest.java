@@ -315,7 +315,7 @@ class VisitorsTest {
                 assertThat(new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.ISO_8859_1))
                         .doesNotContain("~visitor:");
             } while (!cursor.isEmpty());
-            assertThat(listed).isEqualTo(accounts);
+            assertThat(listed).containsExactly("émile", "~visitor;", "~a", "anna");
         }
     }
 

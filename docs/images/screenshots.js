@@ -27,7 +27,11 @@ const SCENES = {
     const reply = await comment("dev-user-4", "dev-lunch", { text: "Then they have no taste, just like you.", parent });
     await send("cy", `dev-lunch/comments/${reply}/reports`, { reason: "Insulting" });
     for (let i = 0; i < 30; i++) await comment(`dev-user-${30 + i}`, i < 4 ? `post-${i}` : "dev-cats", { text: "Cheap watches, today only! https://watches.example" });
-    await shoot("moderation", us.http + "/example#moderation", { ready: "moderation-queue summary", only: "moderation-queue" });
+    const page = await open(us.http + "/example#moderation", { ready: "moderation-queue summary", height: 1000 });
+    await page.addStyleTag({ content: "moderation-queue { max-width: 52rem; padding: .5rem 1.25rem 1.25rem }" });
+    await sleep(1000);
+    await save("moderation", page.locator("moderation-queue"));
+    await page.close();
   },
 
   async "first-heart"({ us }) {

@@ -71,7 +71,6 @@ export function clientFor(prefix) {
     text: (path) => send("GET", path),
     put: (path, body) => call("PUT", path, { body }),
     post: (path, body, options) => call("POST", path, { body, ...options }),
-    del: (path, options) => call("DELETE", path, options),
   };
 }
 

@@ -202,7 +202,7 @@ export interface Relation {
   add(target: string | number): Promise<TargetState>;
   remove(target: string | number): Promise<TargetState>;
   get(target: string | number): Promise<TargetState>;
-  /** The users of a target, such as its followers, by id. */
+  /** The users of a target, such as its followers, newest first. */
   users(target: string | number, page?: PageOptions):
     Promise<{ users: { user: string; at: string }[]; next_cursor: string | null; hidden?: true }>;
   /** The targets of the client's user or of another one, newest first. */

@@ -40,9 +40,9 @@ function start() {
   defineCommentList(client);
 }
 
-/** Sends a request as the reader, as the moderator, or through the back end as another user. */
+/** Sends a request as the reader, as the moderator or the back end, or through the back end as another user. */
 async function call(method, path, body, user) {
-  const own = user ? { moderator }[user] : token;
+  const own = user ? { moderator, 'back-end': backEnd }[user] : token;
   const identity = own ? { Authorization: `Bearer ${own}` } : { Authorization: `Bearer ${backEnd}`, 'X-User-Id': user };
   const json = body ? { 'Content-Type': 'application/json' } : {};
   const response = await fetch(node + path, { method, headers: { ...identity, ...json }, body: body && JSON.stringify(body) });
@@ -73,25 +73,20 @@ const linked = () => (focused()?.matches('[part=linked], [part=notice]') && isIn
   ? (focused().querySelector('[part=text]') ?? focused()).textContent
   : null);
 
+/** Uses a button of a post's first comment, and submits its form. */
+function act(post, action, text) {
+  parts(post, `[part~=${action}]`)[0].click();
+  const [form] = parts(post, 'article form');
+  if (text) form.elements[0].value = text;
+  form.requestSubmit();
+}
+
 async function scrollToBottom(pixelsPerSecond) {
   for (let before = await nextFrame(); scrollY + innerHeight < document.documentElement.scrollHeight - 1;) {
     const now = await nextFrame();
     scrollBy(0, (pixelsPerSecond * Math.min(50, now - before)) / 1_000);
     before = now;
   }
-}
-
-/** Uses up the limit of this address, starts the readers, and keeps it used up until the condition holds. */
-async function exhaustAddressUntil(condition, starts) {
-  await Promise.all(['comments', 'reactions', 'languages', 'messages-en'].flatMap((name) => [0, 1, 2].map((i) => frames[i].load(name))));
-  let isExhausted = false;
-  await Promise.all(Array.from({ length: 12 }, async () => {
-    while (!isExhausted || !condition()) {
-      const { status } = await fetch(`${node}/v1/ping?${Math.random()}`);
-      if (status === 429 && !isExhausted) starts.forEach((each) => each());
-      isExhausted ||= status === 429;
-    }
-  }));
 }
 
 /** Starts the client, and returns the distinct looks of a like button until ten frames after the condition holds. */
@@ -112,7 +107,8 @@ async function framesOf(element, condition) {
 if (location.search !== '?wait') start();
 
 Object.assign(globalThis, {
-  requests, rejections, start, call, comment, posts, list, button, parts, focused, isComplete, linked, scrollToBottom, exhaustAddressUntil, framesOf,
-  load: (name) => import(`${node}/likewise/${name}.js`),
+  requests, rejections, start, call, comment, posts, list, button, parts, focused, isComplete, linked, act, scrollToBottom, framesOf,
+  // A site hosts these files itself, where they do not count against the node's limits.
+  preload: () => Promise.all(['comments', 'reactions', 'languages', 'messages-en'].map((name) => import(`${node}/likewise/${name}.js`))),
   incompleteInView: () => posts().filter((post) => isInView(list(post)) && !isComplete(post)),
 });

@@ -200,14 +200,14 @@ class CommentsPageTest {
         browser.assertAccessible("likers");
 
         press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER);
-        awaitValue("all('[part=liker]').length + focused().textContent", "25u30👍");
+        awaitValue("all('[part=liker]').length + focused().textContent", "25u14👍");
         browser.script("all('[part~=filter]')[0].focus()");
         press(Keys.TAB, Keys.TAB, Keys.SPACE);
-        awaitTexts("[part=liker]", "u13❤️|u23❤️|u33❤️");
+        awaitTexts("[part=liker]", "u33❤️|u23❤️|u13❤️");
         awaitValue("focused().ariaLabel + focused().ariaPressed", "❤️, 3 peopletrue");
 
         browser.script("return call('u10', 'POST', '/v1/posts/listed/likes', { reaction: '❤️' })");
-        awaitTexts("[part=liker]", "u10❤️|u13❤️|u23❤️|u33❤️");
+        awaitTexts("[part=liker]", "u10❤️|u33❤️|u23❤️|u13❤️");
     }
 
     @Test
@@ -234,7 +234,7 @@ class CommentsPageTest {
 
         clickButton("Delete");
         press(Keys.ENTER);
-        awaitTexts("[part=title], [part=status], [part=text]", "0 comments|This comment was deleted.|an answer");
+        awaitTexts("[part=title], [part=status], [part=text]", "1 comment|This comment was deleted.|an answer");
         awaitValue("focused().localName", "article");
 
         openAs("cy", "<comment-list post=own></comment-list>");
@@ -256,7 +256,7 @@ class CommentsPageTest {
                         + "/likewise.js></script><comment-list post=long sort=old></comment-list>"));
 
         awaitTexts(
-                "[part=title], [part=hint]:has(slot)", "23 comments|Only people with an account can write comments.");
+                "[part=title], [part=hint]:has(slot)", "28 comments|Only people with an account can write comments.");
         awaitValue(
                 "all('[part=name], [part=text]').slice(0, 2).map((e) => e.textContent)",
                 List.of("<b>eve</b>", HOSTILE));
@@ -278,7 +278,7 @@ class CommentsPageTest {
         press(Keys.ARROW_UP);
         awaitValue("all('[part=text]')[0].textContent", "comment 19");
         browser.script("return add('late', 'long', 'the latest')");
-        awaitTexts("[part=title]", "24 comments");
+        awaitTexts("[part=title]", "29 comments");
         clickButton("Show the latest comments");
         awaitValue("focused().querySelector('[part=text]').textContent", "the latest");
     }

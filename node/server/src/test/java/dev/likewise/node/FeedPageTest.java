@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.testing.RawClient;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
@@ -13,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -169,6 +173,21 @@ class FeedPageTest {
         assertThat(requests("settings$")).isEqualTo(1);
     }
 
+    /** Uses up the limit of this machine's address, as the other users of a NAT would. */
+    private static void flood(AtomicBoolean isOn, CompletableFuture<Void> exhausted) {
+        int pipelined = 50;
+        try (RawClient client = new RawClient(cluster.get("us").httpAddress())) {
+            while (isOn.get()) {
+                client.send("GET /v1/ping HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(pipelined));
+                for (int i = 0; i < pipelined; i++) {
+                    if (client.response().status() == 429) {
+                        exhausted.complete(null);
+                    }
+                }
+            }
+        }
+    }
+
     @Test
     void readersBehindOneAddressRecoverWhenItsLimitIsExhausted() {
         browser.expectError("429");
@@ -179,9 +198,19 @@ class FeedPageTest {
                         .collect(Collectors.joining()),
                 "");
         browser.awaitTrue("[0, 1, 2].every((i) => frames[i].start)");
+        run("await Promise.all([0, 1, 2].map((i) => frames[i].preload()))");
 
-        run(
-                "await exhaustAddressUntil(() => [0, 1, 2].every((i) => frames[i].rejections.length > 0), [0, 1, 2].map((i) => frames[i].start))");
+        AtomicBoolean isFlooding = new AtomicBoolean(true);
+        CompletableFuture<Void> exhausted = new CompletableFuture<>();
+        CompletableFuture<Void> flood = CompletableFuture.runAsync(() -> flood(isFlooding, exhausted));
+        try {
+            await().until(exhausted::isDone);
+            run("for (const i of [0, 1, 2]) frames[i].start()");
+            browser.awaitTrue("[0, 1, 2].every((i) => frames[i].rejections.length > 0)");
+        } finally {
+            isFlooding.set(false);
+            flood.join();
+        }
 
         awaitValue(
                 "[0, 1, 2].map((i) => frames[i].posts().filter(frames[i].isComplete).length)", List.of(10L, 10L, 10L));
@@ -260,6 +289,34 @@ class FeedPageTest {
 
         awaitValue("linked()", "Comment 2");
         assertThat(requests("/comments/")).isLessThan(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"marker, 2 comments", "hide, 0 comments"})
+    void countFollowsRepliesAndDeletions(String deleted, String remaining) {
+        String post = "counted-" + deleted;
+        open("<comment-list post=%s></comment-list>".formatted(post), "?wait");
+        run("""
+                await call('PUT', '/v1/posts/%s/settings', { author: 'host', hide_count: false }, 'back-end');
+                await call('PUT', '/v1/posts/%<s/comment-settings', { deleted: '%s' }, 'back-end');
+                globalThis.own = await comment(null, '%1$s', 'Mine');
+                start();""".formatted(post, deleted));
+        String title = "parts('%s', '[part=title]')[0].textContent".formatted(post);
+        awaitValue("isComplete('%s') && %s".formatted(post, title), "1 comment");
+
+        run("await comment('other-%s', '%<s', 'Theirs', own)".formatted(post));
+        awaitValue(
+                title + " + parts('%s', '[part=replies] > button')[0].textContent".formatted(post),
+                "2 commentsShow 1 reply");
+        long reads = requests("/comments$");
+        run("act('%s', 'reply', 'Thanks')".formatted(post));
+        awaitValue(title + " + parts('%s', 'article form').length".formatted(post), "3 comments0");
+        run("act('%s', 'delete')".formatted(post));
+        awaitValue(title, remaining);
+
+        Object count = run("return (await call('GET', '/v1/posts/%s/comments')).count".formatted(post));
+        assertThat(count + " comments").isEqualTo(remaining);
+        assertThat(requests("/comments$")).as("only the reply has been sent").isEqualTo(reads + 1);
     }
 
     @Test

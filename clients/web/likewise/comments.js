@@ -373,6 +373,7 @@ class CommentList {
     p.closed.hidden = this.#settings.comments !== 'off';
     p.title.tabIndex = this.#started ? -1 : 0; // the Tab key must not skip a list that has not loaded yet
     const ban = this.user !== null && this.#userSettings.ban;
+    p.banned.hidden = !ban;
     write(p.banned, ban ? banNotice(t, ban) : '');
     if (ban && p.form.matches(':focus-within')) p.banned.focus();
     p.form.hidden = !this.mayWrite;

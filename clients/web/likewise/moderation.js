@@ -3,6 +3,7 @@
 
 import { Profiles, profilesOf, showName, signInControl } from './accounts.js';
 import { explain, RequestError, Requests } from './compose.js';
+import { fragmentOf } from './permalinks.js';
 import { banItem, keyOf, reviewItem } from './review.js';
 import { arrange, fire, h, internalsOf, pause, sheetOf, write } from './shared.js';
 import { MODERATION_STYLE, STYLE } from './theme.js';
@@ -108,7 +109,7 @@ class ModerationQueue {
   #fill(element) {
     const { user, post, comment } = element.dataset;
     const { name, url } = user ? this.#profiles.get(user) : this.#posts.get(post);
-    showName(element, user ?? post, { name, url: url && post ? `${url.split('#')[0]}#comment-${comment}` : url });
+    showName(element, user ?? post, { name, url: url && post ? url.split('#')[0] + fragmentOf(post, comment) : url });
     element.firstElementChild?.setAttribute('target', '_blank'); // keeps the moderator's place in the list
     return element;
   }

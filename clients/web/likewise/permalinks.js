@@ -11,10 +11,12 @@ const lists = new Set();
 let followed = null; // {hash, lists, done}: the last link, the lists that could have its comment, and an AbortController
 let timer;
 
+export const fragmentOf = (post, id) => `#comment-${id}/${encodeURIComponent(post)}`;
+
 /** Returns the URL of a comment: on the page in the list's attribute `href`, or else on this one. */
 export function permalinkOf({ element, post }, id) {
   const url = new URL(webUrl(element.getAttribute('href')) ?? location.href, document.baseURI);
-  url.hash = `comment-${id}/${encodeURIComponent(post)}`;
+  url.hash = fragmentOf(post, id);
   return url.href;
 }
 

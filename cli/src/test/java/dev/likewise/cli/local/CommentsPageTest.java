@@ -207,7 +207,7 @@ class CommentsPageTest {
         awaitValue("focused().ariaLabel + focused().ariaPressed", "❤️, 3 peopletrue");
 
         browser.script("return call('u10', 'POST', '/v1/posts/listed/likes', { reaction: '❤️' })");
-        awaitTexts("[part=liker]", "u10❤️|u33❤️|u23❤️|u13❤️");
+        awaitTexts("[part=liker]", "u33❤️|u23❤️|u13❤️|u10❤️");
     }
 
     @Test

@@ -62,7 +62,10 @@ class ModerationPageTest {
                 "1 report|Visible|About sunrise|Ann Lee|What a view!|Ben Okafor|" + HOSTILE + "|<i>rude</i>");
         site.awaitValue(
                 "all('a, img, i').map((e) => e.getAttribute('href'))",
-                List.of("/posts/sunrise#comment-" + reply.replaceAll(".*/", ""), "/users/ann", "/users/ben"));
+                List.of(
+                        "/posts/sunrise#comment-" + reply.replaceAll(".*/", "") + "/sunrise",
+                        "/users/ann",
+                        "/users/ben"));
         site.assertAccessible("reply");
 
         browser.expectError("409");

@@ -5051,8 +5051,8 @@ components:
           enum: [repeated_text, filter, filter_unavailable, hidden_word]
         text_key:
           description: >-
-            An opaque key that all copies of the text share, regardless of case, look-alikes, digits, punctuation and
-            emoji; only for moderators.
+            An opaque key that all copies of the text share; only for moderators. Copies of an advertisement may differ
+            in digits, punctuation and emoji, but lead to the same site or phone number.
           type: string
         likes:
           description: Absent for a user who hides all counts.

@@ -53,43 +53,48 @@ public final class Fingerprint {
     private static final UnicodeSetSpanner OTHERS =
             new UnicodeSetSpanner(new UnicodeSet("[^[[:L:][:M:]-[:Inherited:]]]").freeze());
 
-    /** A host name in group 1, and what follows it. Starting only at the beginning of a word keeps the search fast. */
-    private static final Pattern LINK = Pattern.compile(
-            "(?<![a-z0-9-])(?:https?://)?(?:www\\.)?((?:[a-z0-9-]++\\.){1,4}[a-z]{2,24})(?:[/?#][!-~]{1,2000})?");
+    /**
+     * A host name in group 1, and what follows it. After a scheme, it may also be an address or be in any script.
+     * Starting only at the beginning of a word keeps the search fast.
+     */
+    private static final Pattern LINK = Pattern.compile("(?<![a-z0-9-])(?:https?://)?(?:www\\.)?"
+            + "((?:[a-z0-9-]++\\.){1,4}[a-z]{2,24}|(?<=://)(?:[\\p{L}\\p{N}-]{1,63}+\\.){1,4}[\\p{L}\\p{N}-]{1,63}+)"
+            + "(?:[/?#][!-~]{1,2000})?");
 
     /** A phone number, or a messenger's id such as {@code vx8801}, but not a hashtag that ends with a year. */
     private static final Pattern CONTACT =
             Pattern.compile("\\p{Nd}{6}|\\p{Nd}(?:[ -]?\\p{Nd}){8}|[a-z_](?!20\\d\\d(?!\\d))\\d{3}");
 
     // Few texts contain these, and they are much faster to look for than the two patterns above.
-    private static final Pattern DOTTED_NAME = Pattern.compile("\\.[a-z]{2}");
+    private static final Pattern DOTTED_NAME = Pattern.compile("\\.[a-z]{2}|://");
     private static final UnicodeSet DIGITS = new UnicodeSet("[:Nd:]").freeze();
 
     private static final UnicodeSet CURRENCIES = new UnicodeSet("[:Sc:]").freeze();
 
-    /** A text with fewer letters consists mostly of its link, whose path is then part of the {@link #keyOf key}. */
-    private static final int KEY_LETTERS = 24;
+    /** A text with fewer letters besides its links is little more than these, whose digits then matter. */
+    private static final int ADVERTISEMENT_LETTERS = 8;
 
     private final long[] bits = new long[WORDS];
     private final int letters;
     private final boolean isCommercial;
     private final long linkHash;
-    private final long destinationHash;
+    private final Destinations destinations;
     private final String key;
 
     private Fingerprint(
-            byte[] simHash, int letters, boolean isCommercial, long linkHash, long destinationHash, String key) {
+            byte[] simHash, int letters, boolean isCommercial, long linkHash, Destinations destinations, String key) {
         ByteBuffer.wrap(simHash).asLongBuffer().get(bits);
         this.letters = letters;
         this.isCommercial = isCommercial;
         this.linkHash = linkHash;
-        this.destinationHash = destinationHash;
+        this.destinations = destinations;
         this.key = key;
     }
 
     /**
-     * Returns 32 hexadecimal digits that are equal for texts with the same letters. Unlike {@link #isNear}, it tells an
-     * honest comment from a copy to which a spammer has added a link.
+     * Returns 32 hexadecimal digits that are equal for copies of a text. A moderator acts on all of them, so this is far
+     * stricter than {@link #isNear}. Copies differ only in case and style. Those of an advertisement may also differ in
+     * whatever is not a letter, provided that they have the same {@link Destinations}.
      */
     public static String keyOf(String text) {
         return of(text).map(print -> print.key).orElseGet(() -> Ids.hash(text));
@@ -102,9 +107,7 @@ public final class Fingerprint {
                 ? LINK.matcher(folded).results().toList()
                 : List.of();
         String withoutPaths = links.isEmpty() ? folded : LINK.matcher(folded).replaceAll("$1");
-        // Only capitals resemble each other consistently: the Cyrillic Ve looks like B, but not like b in lowercase.
-        String skeleton = inPieces(withoutPaths.toUpperCase(Locale.ROOT), Fingerprint::skeleton);
-        int[] letters = skeleton.codePoints().toArray();
+        int[] letters = lettersOf(withoutPaths).codePoints().toArray();
 
         Set<Long> features = new HashSet<>();
         int length = 0;
@@ -129,24 +132,23 @@ public final class Fingerprint {
                 .mapToLong(link -> HASH.hashCharsToLong(link.group()))
                 .findFirst()
                 .orElse(0);
-        Optional<String> destination =
-                links.stream().map(link -> link.group(1)).findFirst().or(() -> contactIn(folded));
-        return Optional.of(new Fingerprint(
-                simHash,
-                length,
-                destination.isPresent() || CURRENCIES.containsSome(folded),
-                linkHash,
-                destination.map(HASH::hashCharsToLong).orElse(0L),
-                Ids.hash(skeleton + " " + (length < KEY_LETTERS ? linkHash : 0))));
+        Destinations destinations = Destinations.of(folded, links);
+        boolean isCommercial = !links.isEmpty()
+                || CURRENCIES.containsSome(folded)
+                || (DIGITS.containsSome(folded) && CONTACT.matcher(folded).find());
+        boolean isAdvertisement = (!destinations.isEmpty() || CURRENCIES.containsSome(folded))
+                && OTHERS.deleteFrom(LINK.matcher(folded).replaceAll(""))
+                                .codePoints()
+                                .map(Fingerprint::weight)
+                                .sum()
+                        >= ADVERTISEMENT_LETTERS;
+        String key = isAdvertisement ? Ids.hash(lettersOf(folded) + "\0" + destinations) : Ids.hash(folded);
+        return Optional.of(new Fingerprint(simHash, length, isCommercial, linkHash, destinations, key));
     }
 
-    private static Optional<String> contactIn(String text) {
-        return DIGITS.containsSome(text)
-                ? CONTACT.matcher(text)
-                        .results()
-                        .map(contact -> contact.group().replaceAll("[ -]", ""))
-                        .findFirst()
-                : Optional.empty();
+    /** Only capitals resemble each other consistently: the Cyrillic Ve looks like B, but not like b in lowercase. */
+    private static String lettersOf(String folded) {
+        return inPieces(folded.toUpperCase(Locale.ROOT), Fingerprint::skeleton);
     }
 
     private static String inPieces(String text, UnaryOperator<String> normalizer) {
@@ -183,7 +185,12 @@ public final class Fingerprint {
 
     /** Returns whether both texts send the reader to the same site, phone number or messenger's id. */
     public boolean sharesDestinationWith(Fingerprint other) {
-        return destinationHash != 0 && destinationHash == other.destinationHash;
+        return destinations.overlap(other.destinations);
+    }
+
+    /** Returns whether both texts have the same {@link #keyOf key}. */
+    public boolean isCopyOf(Fingerprint other) {
+        return key.equals(other.key);
     }
 
     /** Returns whether two texts share about half of their features, or more. */

@@ -44,6 +44,7 @@ final class AuthorRoutes {
         PostPolicy policy = JsonBody.read(request.body(), PostPolicy.class);
         services.pool().run(exchange, () -> {
             requireAuthor(request, discussion);
+            requireNotBannedAuthor(exchange, discussion);
             write(
                     request,
                     exchange,
@@ -55,6 +56,12 @@ final class AuthorRoutes {
     private void requireAuthor(Request request, Discussion discussion) {
         if (!discussion.isViewerPostAuthor()) {
             services.credentials().requireScope(request, Caller.POSTS_SCOPE);
+        }
+    }
+
+    private void requireNotBannedAuthor(Exchange exchange, Discussion discussion) {
+        if (discussion.isViewerPostAuthor()) {
+            admission.requireNotBanned(exchange, discussion.viewer());
         }
     }
 
@@ -72,9 +79,7 @@ final class AuthorRoutes {
                     releasing -> services.pool().run(releasing, () -> {
                         if (pin) {
                             requirePinnable(discussion, id);
-                            if (discussion.isViewerPostAuthor()) {
-                                admission.requireNotBanned(exchange, discussion.viewer());
-                            }
+                            requireNotBannedAuthor(exchange, discussion);
                         }
                         List<RegisterUpdate> writes = pin
                                 ? new CommentWrites(discussion).pin(id)

@@ -39,7 +39,9 @@ final class Duplicates {
                         || (letters >= (isCommercial ? OWN_COMMERCIAL_LETTERS : OWN_LETTERS)
                                 && text.isNear(other.text));
             }
-            return (sharesLink || letters >= (isCommercial ? COMMERCIAL_LETTERS : LETTERS)) && text.isNear(other.text);
+            boolean isSameAdvertisement = text.isCopyOf(other.text) && text.sharesDestinationWith(other.text);
+            return (sharesLink || isSameAdvertisement || letters >= (isCommercial ? COMMERCIAL_LETTERS : LETTERS))
+                    && text.isNear(other.text);
         }
     }
 

@@ -122,6 +122,8 @@ class BansTest {
         moderator.call("PUT", ban).is(200);
 
         troll.call("PUT", comments(own) + "/" + pinned + "/pin").isProblem(403, "banned");
+        troll.call("PUT", "/v1/posts/" + own + "/comment-settings", Map.of("deleted", "marker"))
+                .isProblem(403, "banned");
         troll.moderate(own, waiting, "visible").isProblem(403, "banned");
         assertThat(troll.get(comments(post)).at("/comments/0").has("appeal")).isFalse();
         troll.delete(own, pinned).is(204);

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how moderators find and stop a spammer: recent comments, duplicates, bans and appeals. */
@@ -123,6 +124,10 @@ class SpamTest extends SingleNodeFixture {
     @ValueSource(
             strings = {
                 "Congratulations!",
+                "Congratulations on 100000 subscribers!",
+                "Congratulations on your first A380 flight!",
+                "Happy birthday Node.js, and congratulations!",
+                "Congratulations.God bless you both",
                 "My guess for the final price of the painting is $%d",
                 "I think that there are %06d beans in the jar, give or take",
                 "Rest in peace. Our thoughts and prayers are with your family and friends in this difficult time."
@@ -131,6 +136,48 @@ class SpamTest extends SingleNodeFixture {
         IntStream.range(0, 12).forEach(i -> site.as(node, name + i).comment(post, text.formatted(i)));
 
         assertThat(reader.count(post)).isEqualTo(12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "The best prices in town, only at http://203.0.113.7/shop",
+                "Лучшие кредиты без отказа https://кредиты.рф/go",
+                "Win big tonight at our casino https://w%d.casino.example/go",
+                "a%d.bc Followers for your channel https://followers.example/buy",
+                "Buy pills https://pil.example/?r=%d",
+                "Designer bags for a tenth of the price at cheap-bags.com",
+                "Mrs Smith doubled my savings, message her on +1 555 010 9999 (%d)"
+            })
+    void advertisementUnderOnePostIsHeldAndHasOneKeyWhateverItsLinkLooksLike(String ad) {
+        List<String> ids = IntStream.range(0, 8)
+                .mapToObj(i -> site.as(node, name + i).comment(post, ad.formatted(i)))
+                .toList();
+
+        assertThat(reader.count(post)).isEqualTo(4);
+        assertThat(ids.stream()
+                        .map(id -> moderator.get(review(post, id)).get("text_key"))
+                        .distinct())
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Happy birthday! | Happy birthday! 💊💰 📞 +1 555 010 1234",
+                "Nice photo | Nice photo 🐒🍌🔫",
+                "Nice one! | Nice one 1488",
+                "I use this every day: github.com/good/tool | I use this every day: github.com/evil/malware",
+                "Please donate at red-cross.example/give | Please donate at redcross24.example/give",
+                "For help, call us on 0800 111 0111 | For help, call us on 0900 111 0111",
+                "https://news.example/item?id=1 | https://news.example/item?id=2"
+            })
+    void honestCommentIsNotACopyOfItsAbusiveVariant(String honest, String abusive) {
+        assertThat(moderator.get(review(post, alice.comment(post, honest))).get("text_key"))
+                .isNotEqualTo(moderator
+                        .get(review(post, spammer.comment(post, abusive)))
+                        .get("text_key"));
     }
 
     @Test

@@ -2616,7 +2616,7 @@ paths:
           required: true
           schema:
             type: string
-            enum: [accounts.js, comment.js, comments.js, compose.js, dialogs.js, display.js, elements.js, languages.js, likers.js, links.js, live.js, messages-ar.js, messages-de.js, messages-en.js, messages-es.js, messages-fr.js, messages-hi.js, messages-id.js, messages-ja.js, messages-pt.js, messages-ru.js, messages-zh.js, moderation.js, options.js, permalinks.js, post.js, protocol.js, reaction-counts.js, reactions.js, reads.js, regions.js, relations.js, review.js, shared.js, taps.js, theme.js, transport.js, user-settings.js, visitor.js, work.js]
+            enum: [accounts.js, comment.js, comments.js, compose.js, copies.js, dialogs.js, display.js, elements.js, languages.js, likers.js, links.js, live.js, messages-ar.js, messages-de.js, messages-en.js, messages-es.js, messages-fr.js, messages-hi.js, messages-id.js, messages-ja.js, messages-pt.js, messages-ru.js, messages-zh.js, moderation.js, options.js, permalinks.js, post.js, protocol.js, reaction-counts.js, reactions.js, reads.js, regions.js, relations.js, review.js, shared.js, taps.js, theme.js, transport.js, user-settings.js, visitor.js, work.js]
           example: comments.js
         - name: If-None-Match
           in: header

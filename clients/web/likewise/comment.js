@@ -6,7 +6,7 @@ import { labelOf } from './elements.js';
 import { withLinks } from './links.js';
 import { permalinkOf } from './permalinks.js';
 import { arrange, h, icon, Toggle, write } from './shared.js';
-import { makeForm, RequestError } from './compose.js';
+import { makeForm, RequestError, withoutGaps } from './compose.js';
 
 export const TEXT_BYTES = 10_000;
 const REASON_BYTES = 200;
@@ -169,11 +169,13 @@ export class Comment {
     p.mention.hidden = !data.mention;
     if (data.mention) showName(p.mention, data.mention, profiles.get(data.mention), '@');
     else p.mention.replaceChildren();
-    const text = (data.mention && !profiles.isEnabled ? ' ' : '') + (data.text ?? '');
+    const text = (data.mention && !profiles.isEnabled ? ' ' : '') + withoutGaps(data.text ?? '');
     if (text !== this.#shownText) p.body.replaceChildren(...withLinks(this.#shownText = text));
     p.text.hidden = isDeleted || this.#form?.opener === this.#buttons.edit;
     const appeal = { available: t('comments.appealAvailable'), pending: t('comments.appealPending'), rejected: t('comments.appealRejected') }[data.appeal];
-    show(p.status, isDeleted ? t('comments.gone') : !isVisible && (isOwn ? appeal ?? t('comments.onlyYou') : data.locked ? t('comments.locked') : t('comments.toApprove')));
+    const mayApprove = mayAct && isPostAuthor && data.status === 'restricted' && !data.locked;
+    const hiddenFor = mayApprove ? 'comments.toApprove' : { restricted: 'moderation.restricted', blocked: 'moderation.blocked' }[data.status] ?? 'comments.held';
+    show(p.status, isDeleted ? t('comments.gone') : !isVisible && (isOwn ? appeal ?? t('comments.onlyYou') : data.locked ? t('comments.locked') : t(hiddenFor)));
 
     const isLiked = this.#isLiked();
     const likes = data.likes === undefined ? null : Math.max(0, data.likes + Number(isLiked) - Number(data.liked === true));
@@ -186,7 +188,7 @@ export class Comment {
     const offered = {
       like: isVisible,
       reply: isVisible && this.#list.mayWrite,
-      approve: mayAct && isPostAuthor && data.status === 'restricted' && !data.locked,
+      approve: mayApprove,
       pin: mayAct && isPostAuthor && isVisible && !this.#top,
       edit: mayAct && isOwn && isVisible,
       appeal: mayAct && data.appeal === 'available',

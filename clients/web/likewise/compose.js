@@ -168,3 +168,6 @@ export function makeForm(list, { label, question, action, draft = {}, bytesMax, 
   });
   return { element: form, focus: () => (question ? send : field).focus() };
 }
+
+/** Shortens each run of blank lines to one, so that it cannot push the rest of a text out of sight. */
+export const withoutGaps = (text) => text.replace(/\n[\s\p{DI}\u2800]*\n/gu, '\n\n');

@@ -1,6 +1,6 @@
-// The actions of `<moderation-queue>` that need a confirmation: a deletion, a ban, and the removal of all copies.
+// The actions of `<moderation-queue>` that need a confirmation: a deletion and a ban. copies.js has another.
 
-import { RequestError } from './compose.js';
+import { RequestError, withoutGaps } from './compose.js';
 import { h, write } from './shared.js';
 
 const PAGE_SIZE = 50;
@@ -9,34 +9,39 @@ const BAN_DAYS = [1, 7, 30, 0];
 /** Ignores the second half of a double click, which would hit whatever has taken the button's place. */
 export const button = (part, text, action) => h('button', { part, type: 'button', onclick: ({ detail }) => detail > 1 || action() }, text);
 
-export const quote = (text, part = 'quote') => h('blockquote', { part, dir: 'auto' }, text);
+export const quote = (text, part = 'quote') => h('blockquote', { part, dir: 'auto' }, withoutGaps(text));
+
+/** Identifies a ban or a comment, whose id is unique only within its post. */
+export const keyOf = ({ user, id, post }) => user ?? `${id} ${post}`;
 
 export const isHidden = ({ status, locked }) => status === 'filtered' && locked === true;
 
 export const statusOf = (t, comment) => t(`moderation.${isHidden(comment) ? 'hidden' : comment.status === 'filtered' ? 'pending' : comment.status}`);
 
-/** Hiding a hidden comment again closes its appeal and its reports. */
-const needsHiding = (comment) => !isHidden(comment) || comment.appeal_reason !== undefined || comment.reports > 0;
+export const labeled = (input, ...text) => h('label', {}, input, h('span', {}, ...text));
 
-const labeled = (input, ...text) => h('label', {}, input, h('span', {}, ...text));
-
-function banLength(t) {
+export function banLength(t) {
   const days = new Intl.NumberFormat(t.locale, { style: 'unit', unit: 'day', unitDisplay: 'long' });
   const options = BAN_DAYS.map((value) => h('option', { value }, value ? days.format(value) : t('moderation.untilLifted')));
   return Object.assign(h('select', { 'aria-label': t('moderation.length') }, ...options), { value: 7 });
 }
 
 /** A modal dialog that runs a task of many requests. After a failure, it continues where the task stopped. */
-class Dialog {
+export class Dialog {
   #queue;
-  #done = new Set(); // the steps that need not be repeated
+  #seen;
+  #done = new Map(); // the outcomes of the steps that need not be repeated
+  #kept = new Set(); // the comments with an earlier report or an appeal that the moderator has not seen
   #closing = new AbortController();
-  #skipped = 0;
   #isRunning = false;
   #parts;
 
-  /** `item` has opened the dialog. `task` is called on each attempt, and resolves to the message that reports it. */
-  constructor(queue, item, { title, action, task }) {
+  /**
+   * `item`, which shows `comment`, has opened the dialog. `task` is called on each attempt. If it resolves to a message,
+   * the dialog closes and announces that. Otherwise it stays open, and shows what it has done.
+   */
+  constructor(queue, item, comment, { title, action, task }) {
+    this.#seen = comment;
     const { t } = this.#queue = queue;
     const p = this.#parts = {
       title: h('p', { part: 'title', role: 'heading', 'aria-level': 2, id: queue.newElementId() }, title),
@@ -94,7 +99,7 @@ class Dialog {
       this.status = this.#queue.t('list.loading');
       const search = new URLSearchParams({ ...query, limit: PAGE_SIZE, ...(cursor && { cursor }) });
       const page = await this.#queue.call('GET', `comments?${search}`, { expects: 'comments' });
-      for (const comment of page.comments) comments.set(`${comment.id} ${comment.post}`, comment);
+      for (const comment of page.comments) comments.set(keyOf(comment), comment);
       cursor = page.next_cursor;
       missingCells ??= page.missing_cells;
     } while (cursor && this.element.open);
@@ -102,12 +107,27 @@ class Dialog {
     return { comments: [...comments.values()], missingCells };
   }
 
-  /** Bans users, and then gives a verdict on comments, one request at a time. Closing the dialog stops it. */
-  async apply({ users = [], days, comments = [], status }) {
-    const [queue, { signal }] = [this.#queue, this.#closing];
+  /** Returns the step that removes a comment, or none. It closes no earlier report or appeal that the item did not show. */
+  #removal(comment, status) {
+    const isSeen = ['id', 'post', 'version', 'appeal_reason'].every((field) => comment[field] === this.#seen[field]);
+    const isAppealed = comment.appeal_reason !== undefined;
+    const keepsReports = !isSeen && (isAppealed || comment.reported_texts.length > 0);
+    if (keepsReports) this.#kept.add(keyOf(comment));
+    // An appealed comment is hidden already, and any verdict would close its appeal.
+    if (isAppealed && !isSeen) return [];
+    // Hiding a hidden comment again only closes its appeal and its reports.
+    const isOpen = isSeen && (isAppealed || comment.reports > 0);
+    if (status === 'filtered' && (comment.status === 'deleted' || (isHidden(comment) && !isOpen))) return [];
+    const judge = () => this.#queue.judge(comment, status, { signal: this.#closing.signal, keepsReports });
+    return [[keyOf(comment), async () => ((await judge()) ? 'removed' : 'skipped')]];
+  }
+
+  /** Bans the authors of `bans`, and then removes `comments`, one request at a time. Closing the dialog stops it. */
+  async apply({ bans = [], days, comments = [], status }) {
+    const queue = this.#queue;
     const steps = [
-      ...users.map((user) => [user, () => queue.ban(user, days, signal)]),
-      ...comments.map((comment) => [`${comment.id} ${comment.post}`, () => queue.judge(comment, status, signal)]),
+      ...bans.map((comment) => [comment.author, () => queue.ban(comment, days, this.#closing.signal).then(() => 'banned')]),
+      ...comments.flatMap((comment) => this.#removal(comment, status)),
     ];
     for (const [i, [key, step]] of steps.entries()) {
       if (!this.element.open) return;
@@ -116,8 +136,7 @@ class Dialog {
         this.#parts.status.ariaLive = 'off'; // a screen reader would fall behind
         this.status = queue.t('moderation.progress', { done: i, total: steps.length });
       }
-      if (!this.#done.has(key) && await step() === false) this.#skipped += 1;
-      this.#done.add(key);
+      if (!this.#done.has(key)) this.#done.set(key, await step());
     }
   }
 
@@ -130,15 +149,19 @@ class Dialog {
     try {
       const result = await task();
       if (!this.element.open) return;
-      if (this.#skipped === 0 || this.#done.size === 1) {
+      const [total, users, skipped] = ['removed', 'banned', 'skipped'].map((outcome) => [...this.#done.values()].filter((each) => each === outcome).length);
+      if (result) {
         this.element.close();
-        if (this.#skipped === 0) queue.announce(result);
+        if (skipped === 0) queue.announce(result);
         return;
       }
       p.cancel.focus();
       write(p.cancel, queue.t('moderation.close'));
-      p.progress.hidden = true;
-      Object.assign(this, { action: null, status: '', note: queue.t('moderation.skipped', { total: this.#skipped }) });
+      p.progress.hidden = p.fields.hidden = true;
+      p.status.ariaLive = null;
+      const kept = this.#kept.size > 0 ? ` ${queue.t('moderation.kept', { total: this.#kept.size })}` : '';
+      this.status = queue.t('moderation.result', { total, users }) + kept;
+      Object.assign(this, { action: null, note: skipped > 0 ? queue.t('moderation.skipped', { total: skipped }) : '' });
     } catch (rejection) {
       if (!this.element.open) return;
       const cells = rejection.problem?.missing_cells;
@@ -154,7 +177,7 @@ class Dialog {
 export function confirmDeletion(queue, item, comment) {
   const { t } = queue;
   const isDeleted = comment.status === 'deleted';
-  const dialog = new Dialog(queue, item, {
+  const dialog = new Dialog(queue, item, comment, {
     title: t(isDeleted ? 'moderation.closing' : 'comments.deleting'),
     action: t(isDeleted ? 'moderation.closeReports' : 'comments.delete'),
     task: () => dialog.apply({ comments: [comment], status: 'deleted' }).then(() => t('comments.deleted')),
@@ -162,61 +185,18 @@ export function confirmDeletion(queue, item, comment) {
   dialog.fields.append(quote(comment.text, 'text'));
 }
 
-export function confirmBan(queue, item, author) {
+export function confirmBan(queue, item, comment) {
   const { t } = queue;
+  const { author } = comment;
   const [length, hidesAll] = [banLength(t), h('input', { type: 'checkbox' })];
   const task = async () => {
-    await dialog.apply({ users: [author], days: Number(length.value) });
-    if (hidesAll.checked) {
-      const { comments, missingCells } = await dialog.find({ author });
-      await dialog.apply({ comments: comments.filter(needsHiding), status: 'filtered' });
-      if (missingCells) throw new RequestError({ missing_cells: missingCells });
-    }
-    return t('moderation.didBan', { name: queue.nameOf(author) });
+    await dialog.apply({ bans: [comment], days: Number(length.value) });
+    if (!hidesAll.checked) return t('moderation.didBan', { name: queue.nameOf(author) });
+    const { comments, missingCells } = await dialog.find({ author });
+    await dialog.apply({ comments, status: 'filtered' });
+    if (missingCells) throw new RequestError({ missing_cells: missingCells });
+    return undefined;
   };
-  const dialog = new Dialog(queue, item, { title: t('moderation.banning', { name: queue.nameOf(author) }), action: t('moderation.ban'), task });
+  const dialog = new Dialog(queue, item, comment, { title: t('moderation.banning', { name: queue.nameOf(author) }), action: t('moderation.ban'), task });
   dialog.fields.append(h('p', {}, t('moderation.bansHelp')), length, labeled(hidesAll, t('moderation.hideAll')));
-}
-
-/** Lists all copies of a comment's text under all posts, and acts on those that stay selected. */
-export async function confirmCopies(queue, item, comment) {
-  const { t } = queue;
-  const verdict = h('select', { 'aria-label': t('moderation.verdict') }, h('option', { value: 'deleted' }, t('comments.delete')), h('option', { value: 'filtered' }, t('moderation.hide')));
-  const [bans, length] = [h('input', { type: 'checkbox' }), banLength(t)];
-  const boxes = new Map(); // by comment
-  const selected = () => [...boxes].filter(([, box]) => box.checked).map(([copy]) => copy);
-  // A new ban would replace a longer one.
-  const authors = () => [...new Set(selected().filter((copy) => !copy.author_banned).map(({ author }) => author))];
-  const task = async () => {
-    const comments = selected().filter((copy) => verdict.value === 'deleted' || needsHiding(copy));
-    await dialog.apply({ users: bans.checked ? authors() : [], days: Number(length.value), comments, status: verdict.value });
-    return t('comments.saved');
-  };
-  const dialog = new Dialog(queue, item, { title: t('moderation.copies'), action: null, task });
-  let found;
-  try {
-    found = await dialog.find({ text_key: comment.text_key });
-  } catch (rejection) {
-    dialog.element.close();
-    throw rejection;
-  }
-  if (found.missingCells) dialog.note = t('moderation.incomplete', { cells: found.missingCells });
-  const rows = found.comments.map((copy) => {
-    boxes.set(copy, h('input', { type: 'checkbox', checked: '', 'aria-label': t('moderation.include') }));
-    const [name, status] = [queue.userLink(copy.author), h('span', { part: 'badge' }, statusOf(t, copy))];
-    boxes.get(copy).setAttribute('aria-describedby', name.id);
-    return h('li', {}, h('div', { class: 'row' }, boxes.get(copy), name, queue.postLink(copy), status), copy.text === comment.text ? '' : quote(copy.text));
-  });
-  const [summary, banLabel] = [h('p', { role: 'status' }), h('span')];
-  const render = () => {
-    const { length: count } = selected();
-    const visible = selected().filter(({ status }) => status === 'visible').length;
-    write(summary, t('moderation.affected', { total: count, visible, posts: new Set(selected().map(({ post }) => post)).size }));
-    write(banLabel, t('moderation.banAuthors', { total: authors().length }));
-    length.hidden = !bans.checked;
-    dialog.action = count === 0 ? null : t(verdict.value === 'deleted' ? 'moderation.deleteCopies' : 'moderation.hideCopies', { count });
-  };
-  dialog.fields.append(quote(comment.text, 'text'), summary, h('ol', { role: 'list' }, ...rows), h('div', { class: 'row' }, verdict, labeled(bans, banLabel), length));
-  dialog.fields.addEventListener('change', render);
-  render();
 }

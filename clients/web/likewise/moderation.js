@@ -3,8 +3,9 @@
 
 import { Profiles, profilesOf, showName, signInControl } from './accounts.js';
 import { explain, RequestError, Requests } from './compose.js';
+import { keyOf } from './dialogs.js';
 import { fragmentOf } from './permalinks.js';
-import { banItem, keyOf, reviewItem } from './review.js';
+import { banItem, reviewItem } from './review.js';
 import { arrange, fire, h, internalsOf, pause, sheetOf, write } from './shared.js';
 import { MODERATION_STYLE, STYLE } from './theme.js';
 
@@ -15,6 +16,8 @@ const TABS = { queue: 'queue', recent: 'comments', bans: 'bans' }; // with their
 const EMPTY = { queue: 'moderation.queueEmpty', bans: 'moderation.bansEmpty' };
 
 let sheets;
+
+const unlessGone = (rejection) => (rejection.problem?.status === 404 ? {} : Promise.reject(rejection));
 
 /** Resolves post ids to titles and URLs, with the batches and the checks of profiles. */
 function postsOf(client, posts) {
@@ -125,12 +128,12 @@ class ModerationQueue {
     return explain(this.t, rejection.problem ?? {});
   }
 
-  /** Sends a request to a moderation route, and waits out the rate limit unless `signal` aborts. */
-  async call(method, path, { signal, ...options } = {}) {
+  /** Sends a request, by default to a moderation route, and waits out the rate limit unless `signal` aborts. */
+  async call(method, path, { signal, base = '/v1/moderation', ...options } = {}) {
     for (;;) {
       if (!this.#cleanups || signal?.aborted) throw new RequestError({});
       try {
-        return await this.#requests.call(method, `/v1/moderation/${path}`, options);
+        return await this.#requests.call(method, `${base}/${path}`, options);
       } catch (rejection) {
         if (rejection.problem?.status !== 429) throw rejection;
         await pause(this.#internals, (rejection.problem.retry_after || 1) * 1_000);
@@ -138,22 +141,30 @@ class ModerationQueue {
     }
   }
 
-  /** Gives a verdict on the version that was read. Resolves to false, and shows why, if it did not take effect. */
-  async judge(comment, status, signal) {
-    const body = { status, version: comment.version };
-    const saved = await this.call('PUT', `comments/${comment.id}/status?post=${encodeURIComponent(comment.post)}`, { body, expects: 'id', signal })
+  /**
+   * Gives a verdict on the version that was read. Resolves to false, and shows why, if it did not take effect. With
+   * `keepsReports`, the reports of earlier texts stay open.
+   */
+  async judge(comment, status, { signal, keepsReports } = {}) {
+    const post = encodeURIComponent(comment.post);
+    // The version of a review covers the reported texts, and that of the comment itself only its current text.
+    const { version, text } = keepsReports
+      ? await this.call('GET', `comments/${comment.id}`, { base: `/v1/posts/${post}`, expects: 'id', signal }).catch(unlessGone)
+      : comment;
+    const saved = text === comment.text && await this.call('PUT', `comments/${comment.id}/status?post=${post}`, { body: { status, version }, expects: 'id', signal })
       .catch((rejection) => ([404, 409].includes(rejection.problem?.status) ? null : Promise.reject(rejection)));
     const warning = saved ? status === 'visible' && saved.status === 'filtered' && 'approveAgain' : 'changed';
-    if (!warning && (this.isQueue || status === 'deleted')) this.#put(keyOf(comment), null);
+    if (!warning && !keepsReports && (this.isQueue || status === 'deleted')) this.#put(keyOf(comment), null);
     else await this.#refresh(comment, warning ? this.t(`moderation.${warning}`) : '');
     return !warning;
   }
 
-  /** Bans a user for some days, or with 0 until the ban is lifted. */
-  async ban(user, days, signal) {
+  /** Bans a comment's author for some days, or with 0 until the ban is lifted. A longer ban stays as it is. */
+  async ban(comment, days, signal) {
     const body = days ? { until: new Date(this.#requests.now() + days * 86_400_000) } : {};
-    await this.call('PUT', `bans/${encodeURIComponent(user)}`, { body, signal });
-    this.#showBan(user, true);
+    const current = days > 0 && await this.#banOf(comment, signal);
+    if (!current || (current.until && new Date(current.until) < body.until)) await this.call('PUT', `bans/${encodeURIComponent(comment.author)}`, { body, signal });
+    this.#showBan(comment.author, true);
   }
 
   async lift(user) {
@@ -190,10 +201,29 @@ class ModerationQueue {
     }
   }
 
+  /** Resolves to a comment's current review, which is empty if the comment is gone. */
+  #reread({ id, post }, signal) {
+    return this.call('GET', `comments/${id}?post=${encodeURIComponent(post)}`, { expects: 'id', signal }).catch(unlessGone);
+  }
+
+  /** Resolves to the ban of a comment's author, if any. Only the list of bans has its end. */
+  async #banOf(comment, signal) {
+    const current = await this.#reread(comment, signal);
+    if (current.author && current.author_banned === false) return undefined;
+    let cursor;
+    do {
+      const page = await this.call('GET', `bans?${new URLSearchParams({ limit: PAGE_SIZE, ...(cursor && { cursor }) })}`, { expects: 'bans', signal });
+      const ban = page.bans.find(({ user }) => user === comment.author);
+      if (ban) return ban;
+      if (page.missing_cells) throw new RequestError({ missing_cells: page.missing_cells });
+      cursor = page.next_cursor;
+    } while (cursor);
+    return undefined;
+  }
+
   async #refresh(comment, warning) {
     if (!this.#entries.has(keyOf(comment))) return;
-    const current = await this.call('GET', `comments/${comment.id}?post=${encodeURIComponent(comment.post)}`, { expects: 'id' })
-      .catch((rejection) => (rejection.problem?.status === 404 ? {} : Promise.reject(rejection)));
+    const current = await this.#reread(comment);
     // A deleted comment keeps its author only while its reports are open.
     if (!current.author) this.announce(this.t('problem.gone'));
     this.#put(keyOf(comment), current.author ? current : null, warning);
@@ -266,11 +296,11 @@ class ModerationQueue {
     return status === 401 || status === 403 ? 'signIn' : null;
   }
 
-  /** Shows the copies of a text as one item, with all but the first collapsed. */
+  /** Shows the copies of a text as one item, with all but the first collapsed. Outside the queue, most are harmless. */
   #renderGroups() {
     const texts = new Map();
     for (const [key, { data, element }] of this.#entries) {
-      const text = data.text_key ?? key;
+      const text = ((this.isQueue || data.held_for === 'repeated_text') && data.text_key) || key;
       if (!texts.has(text)) texts.set(text, []);
       texts.get(text).push(element);
     }

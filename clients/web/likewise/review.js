@@ -1,12 +1,10 @@
 // The items of `<moderation-queue>`: a comment with its context and its buttons, or a ban.
 
-import { button, confirmBan, confirmCopies, confirmDeletion, isHidden, quote, statusOf } from './dialogs.js';
+import { confirmCopies } from './copies.js';
+import { button, confirmBan, confirmDeletion, isHidden, quote, statusOf } from './dialogs.js';
 import { h, write } from './shared.js';
 
 const HELD_FOR = { repeated_text: 'heldRepeated', filter: 'heldFilter', filter_unavailable: 'heldUnchecked', hidden_word: 'heldWord' };
-
-/** Identifies a ban or a comment, whose id is unique only within its post. */
-export const keyOf = ({ user, id, post }) => user ?? `${id} ${post}`;
 
 const dateOf = (at) => (locale) => new Date(at).toLocaleString(locale, { dateStyle: 'medium', timeStyle: 'short' });
 
@@ -93,7 +91,7 @@ export function reviewItem(queue, comment, warning) {
       action('delete', isDeleted ? 'moderation.closeReports' : 'comments.delete', () => confirmDeletion(queue, element, comment)),
       comment.author_banned
         ? action('lift', 'moderation.lift', () => queue.lift(author))
-        : action('ban', 'moderation.ban', () => confirmBan(queue, element, author)),
+        : action('ban', 'moderation.ban', () => confirmBan(queue, element, comment)),
       comment.text_key && action('copies', 'moderation.copies', () => confirmCopies(queue, element, comment)),
       action('author', 'moderation.author', () => queue.show('author', author)),
     ),

@@ -82,12 +82,12 @@ article, fieldset, dialog[open] { display: grid; gap: .55em; grid-template-colum
 .label { font-size: .875em; color: var(--muted) }
 [part~=badge] { padding: .1em .65em; border: 1px solid var(--line); border-radius: 1em; font-size: .8em }
 [part~=reason] { border-color: transparent; background: color-mix(in srgb, #e8a200 28%, transparent); font-weight: 600 }
-blockquote { margin: 0; white-space: pre-wrap; overflow: hidden }
-blockquote[part=text] { max-height: none; overflow: hidden; padding: .6em .8em; border-radius: .4em; background: color-mix(in srgb, currentColor 7%, transparent) }
+blockquote { margin: 0; white-space: pre-wrap; max-height: 24em; overflow: hidden auto }
+blockquote[part=text] { padding: .6em .8em; border-radius: .4em; background: color-mix(in srgb, currentColor 7%, transparent) }
 [part=quote] { width: fit-content; font-size: .875em }
 [part=context] { padding-inline-start: .8em; border-inline-start: 3px solid var(--line) }
 [part~=action] { min-height: 2.75em; padding: 0 1em; border: 1px solid color-mix(in srgb, currentColor 45%, transparent); font-weight: 600 }
-[part~=action]:is([part~=copies], [part~=author]) { padding: 0 .5em; border-color: transparent; font-weight: inherit; text-decoration: underline }
+[part~=action]:is([part~=copies], [part~=author], [part~=select]) { padding: 0 .5em; border-color: transparent; font-weight: inherit; text-decoration: underline }
 [part=item]:has(> details) > article [part~=copies] { padding: 0 1em; border: 2px solid; font-weight: 600; text-decoration: none }
 [part~=confirm], [part~=confirm]:hover { border-color: transparent; background: #b3261e; color: #fff; outline-color: CanvasText }
 summary { width: fit-content; margin-top: .5em; padding: .4em 0; font-weight: 600; cursor: pointer }
@@ -95,8 +95,10 @@ details article { margin-top: .8em; padding-top: .8em; border-top: 1px solid var
 dialog { width: min(36em, 100vw - 1.5em); max-width: none; padding: 1.2em; border: 1px solid var(--line); border-radius: .8em }
 dialog::backdrop { background: #0008 }
 dialog [part=note][data-bad] { color: inherit }
-dialog ol { max-height: 30vh; overflow: hidden auto; padding: .3em .6em; border: 1px solid var(--line); border-radius: .4em; font-size: .875em }
+dialog ol { max-height: 22vh; overflow: hidden auto; padding: .3em .6em; border: 1px solid var(--line); border-radius: .4em; font-size: .875em }
 dialog li { padding: .3em 0 }
+.variant { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; align-items: start; gap: .5em }
+.variant [part=quote] { max-height: none; font-size: 1em }
 fieldset { margin: 0; padding: 0; border: 0; min-width: 0 }
 label { display: flex; align-items: center; gap: .5em; min-height: 2.4em }
 input { flex: none; width: 1.25em; height: 1.25em; margin: 0; font: inherit }

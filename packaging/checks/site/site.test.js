@@ -177,6 +177,8 @@ test('a moderator judges a reply, removes an advertisement, bans its authors and
   await click(page, 'Remove all copies');
   await page.getByRole('checkbox', { name: /^Also ban .*30/ }).check();
   await click(page, 'Delete 30 comments');
+  await page.getByText('Comments removed: 30. Users banned: 30.').waitFor();
+  await click(page, 'Close');
   await page.getByText('No comments to review').waitFor();
 
   await page.locator('[value=bans]').click();

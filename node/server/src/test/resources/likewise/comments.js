@@ -46,6 +46,18 @@ export const tests = {
     ok(Math.abs(parseInt(id.replace('-', '').slice(0, 12), 16) - NODES_TIME) < 5_000, `the time of ${id}`);
   },
 
+  async 'a run of blank lines is shown as one'() {
+    const { texts } = await listing({ comments: [commentOf('c1', `one\ntwo\n\nthree${'\n'.repeat(4_900)}four`)] });
+    equal(texts(), ['one\ntwo\n\nthree\n\nfour']);
+  },
+
+  async 'a moderator is told where a held comment is approved'() {
+    for (const [status, expected] of [['pending', 'Hidden until it is approved in the moderation queue.'], ['restricted', 'Awaits approval by the post’s author']]) {
+      const { one } = await listing({ comments: [commentOf('c1', 'held', { author: 'u2', status })] });
+      equal([one('status').textContent, one('approve')], [expected, null]);
+    }
+  },
+
   async 'an approval names the version on screen, and a rejected one shows the current comment'() {
     const waiting = commentOf('c1', 'harmless', { author: 'u2', status: 'restricted', version: 'v1' });
     const { net, node, clock, element, one, texts } = await listing({ comments: [waiting], page: { post_author: 'u1' }, ready: 'approve' });

@@ -4,17 +4,19 @@ import { defineModerationQueue } from 'likewise';
 import { response, equal, eventually, ok, placed, problem, world } from './fakes.js';
 
 const commentOf = (id, more) => ({
-  id, post: 'p', author: `by-${id}`, text: `text ${id}`, at: '2030-01-01T00:00:00Z', status: 'pending', version: 'v', reports: 0, reasons: [], reported_texts: [], ...more,
+  id, post: 'p', author: `by-${id}`, text: `text ${id}`, at: '2030-01-01T00:00:00Z', status: 'pending', version: 'v', author_banned: false, reports: 0, reasons: [], reported_texts: [], ...more,
 });
-const copiesOf = (...ids) => ids.map((id) => commentOf(id, { text_key: 'k' }));
+const copiesOf = (...ids) => ids.map((id) => commentOf(id, { text_key: 'k', held_for: 'repeated_text' }));
+const greetingOf = (id, text = 'Nice one!') => commentOf(id, { text, text_key: 'k', status: 'visible' });
 
 /** Creates a queue with a node that lists the comments without a verdict. `node.first` precedes it. */
 async function moderating(comments, { first, posts, ...options } = {}) {
   const made = world(options);
-  const node = { first, more: {}, writes: [] };
+  const node = { first, more: {}, writes: [], bans: [] };
   const serve = ({ method, path, body }) => {
     const id = path.split('/')[4];
-    if (method === 'GET') return response(200, id ? comments.find((each) => each.id === id) : { comments: [...comments], next_cursor: null, ...node.more });
+    if (method === 'GET' && path.endsWith('/bans')) return response(200, { bans: node.bans, next_cursor: null });
+    if (method === 'GET') return response(200, id ? comments.find((each) => each.id === id) ?? { id, status: 'deleted', author_banned: false } : { comments: [...comments], next_cursor: null, ...node.more });
     const { status = 'ban' } = JSON.parse(body);
     node.writes.push(`${status} ${id}`);
     if (status !== 'ban') comments.splice(comments.findIndex((each) => each.id === id), 1);
@@ -37,6 +39,7 @@ async function moderating(comments, { first, posts, ...options } = {}) {
 
 const COPIES = '[part~=action][part~=copies]';
 const CONFIRM = '[part~=confirm]';
+const RESULT = 'dialog > [role=status]';
 
 export const tests = {
   async 'the second half of a double click decides nothing'() {
@@ -70,6 +73,8 @@ export const tests = {
     await until(`dialog > [role], ${CONFIRM}`, 'Remove all copies|4 of 6 steps done|The server did not respond. Please try again.|Continue');
     node.first = null;
     await click(CONFIRM);
+    await until(RESULT, 'Comments removed: 3. Users banned: 3.');
+    await click('[part~=cancel]');
     await eventually(clock, () => all('dialog, article').length === 0);
     equal(node.writes, ['ban by-a', 'ban by-b', 'ban by-c', 'deleted a', 'deleted b', 'deleted c']);
   },
@@ -90,14 +95,76 @@ export const tests = {
     const copies = copiesOf('a', 'b', 'c');
     Object.assign(copies[1], { author_banned: true });
     Object.assign(copies[2], { status: 'filtered', locked: true });
-    const { clock, node, all, click } = await moderating(copies);
+    const { node, all, until, click } = await moderating(copies);
     await click(COPIES);
     await click('dialog li input');
     all('dialog select')[0].value = 'filtered';
     await click('dialog label');
     await click(CONFIRM);
-    await eventually(clock, () => all('dialog').length === 0);
+    await until(RESULT, 'Comments removed: 1. Users banned: 1.');
     equal(node.writes, ['ban by-c', 'filtered b']);
+  },
+
+  async 'of an ordinary text only the comment itself is selected, and each variant can be added'() {
+    const { clock, node, all, until, click } = await moderating([greetingOf('a', 'Nice one 1488'), greetingOf('b', 'NICE ONE'), greetingOf('c'), greetingOf('d')]);
+    await click(COPIES);
+    await until(`.variant > *, ${CONFIRM}`, 'Nice one 1488|1 comment|Nice one!|2 comments|NICE ONE|1 comment|Delete 1 comment');
+    await click('[part~=select]');
+    await until(CONFIRM, 'Delete 4 comments');
+    await click('[part~=select]:last-child');
+    await until(CONFIRM, '');
+    await click('.variant:nth-child(2) input');
+    await click('dialog label');
+    await click(CONFIRM);
+    await eventually(clock, () => all('fieldset').length === 0);
+    equal(node.writes, ['ban by-c', 'ban by-d', 'deleted c', 'deleted d']);
+  },
+
+  async 'all copies of an advertisement are selected'() {
+    for (const [text, expected] of [['See https://ad.example', '2 comments'], ['Call +1 555 010 9999', '2 comments'], ['100000 fans!', '1 comment']]) {
+      const { until, click } = await moderating([greetingOf('a', text), greetingOf('b', text)]);
+      await click(COPIES);
+      await until(CONFIRM, `Delete ${expected}`);
+      await click('[part~=cancel]');
+    }
+  },
+
+  async 'recent comments are folded only if they are held as repeated text'() {
+    const { until, click } = await moderating([greetingOf('a'), greetingOf('b'), ...copiesOf('c', 'd')]);
+    await click('[value=recent]');
+    await until('[part=text], summary', 'Nice one!|Nice one!|text c|1 more copy in this list');
+  },
+
+  async 'a commenter who has deleted the reported copy is banned with the others'() {
+    const comments = copiesOf('a', 'b');
+    comments[0].status = 'deleted';
+    const { node, until, click } = await moderating(comments);
+    node.more = { comments: [comments[1]] };
+    await click(COPIES);
+    await click('dialog label');
+    await click(CONFIRM);
+    await until(RESULT, 'Comments removed: 2. Users banned: 2.');
+    equal(node.writes, ['ban by-a', 'ban by-b', 'deleted a', 'deleted b']);
+  },
+
+  async 'a ban from a stale item only extends an existing ban'() {
+    for (const [until, isDeleted, expected] of [[undefined, false, []], ['2999-01-01T00:00:00Z', true, []], ['1970-01-02T00:00:00Z', false, ['ban by-a']]]) {
+      const comments = [commentOf('a')];
+      const { clock, node, all, click } = await moderating(comments);
+      comments.splice(0, 1, ...(isDeleted ? [] : [commentOf('a', { author_banned: true })]));
+      node.bans = [{ user: 'by-a', until }];
+      await click('[part~=ban]');
+      await click(CONFIRM);
+      await eventually(clock, () => all('dialog').length === 0 && all('[part~=lift]').length === 1);
+      equal(node.writes, expected, `${until}`);
+    }
+  },
+
+  async 'a very tall text hides neither its words nor the buttons'() {
+    const [gap, lines] = ['\n \u200b'.repeat(1_000), '.\n'.repeat(4_000)];
+    const { all, until } = await moderating([commentOf('a', { text: `Nice${gap}\nabuse` }), commentOf('b', { text: lines, reported_texts: [lines] })]);
+    await until('li:first-child [part=text]', 'Nice\n\nabuse');
+    ok(all('article')[1].offsetHeight < 1_200, `${all('article')[1].offsetHeight} px`);
   },
 
   async 'closing the dialog stops the removal'() {
@@ -113,7 +180,7 @@ export const tests = {
 
   async 'an unavailable cell is named, and a ban can be completed after it has returned'() {
     const comments = [commentOf('a')];
-    const { clock, node, all, until, click } = await moderating(comments);
+    const { node, until, click } = await moderating(comments);
     node.more = { missing_cells: ['c1', 'c2'] };
     const warning = 'The list is incomplete, because these cells are unavailable: c1 and c2';
     await click('[value=queue]');
@@ -125,7 +192,7 @@ export const tests = {
     node.more = {};
     comments.push(commentOf('late', { author: 'by-a' }));
     await click(CONFIRM);
-    await eventually(clock, () => all('dialog').length === 0);
+    await until(RESULT, 'Comments removed: 2. Users banned: 1.');
     equal(node.writes, ['ban by-a', 'filtered a', 'filtered late']);
   },
 

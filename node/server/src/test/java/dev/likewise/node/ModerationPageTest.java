@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.interactions.Actions;
 
@@ -21,6 +24,7 @@ import org.openqa.selenium.interactions.Actions;
 class ModerationPageTest {
     private static final String HOSTILE = "<img src=x onerror=\"globalThis.ran=1\"> https://evil.example/";
     private static final String EMPTY = "No comments to review. New ones appear here automatically.";
+    private static final String RESULT = "dialog > [role=status]";
     private static final String STATE = "[part=hint][role=status]";
 
     @RegisterExtension
@@ -104,10 +108,13 @@ class ModerationPageTest {
         site.click("[part~=action][part~=copies]");
         site.awaitTexts("fieldset [role=status]", "Copies: 30. Still visible: " + (30 - held) + ". Posts: 10.");
         site.click("dialog label");
-        site.awaitTexts("dialog label, [part~=confirm]", "Also ban their writers (30)|Delete 30 comments");
+        site.awaitTexts("dialog label, [part~=confirm]", "Also ban the commenters (30)|Delete 30 comments");
         site.assertAccessible("copies");
         site.click("[part~=confirm]");
 
+        site.awaitTexts(RESULT, "Comments removed: 30. Users banned: 30.");
+        site.assertAccessible("result");
+        site.click("[part~=cancel]");
         site.awaitTexts("dialog, " + STATE, EMPTY);
         assertThat(textsAt("/v1/moderation/comments")).containsExactly("What a view!");
         assertThat(site.call("mod", "GET", "/v1/moderation/bans?limit=50", Map.of())
@@ -121,6 +128,35 @@ class ModerationPageTest {
         site.click("[part~=lift]");
         site.awaitValue("all('article').length", 29L);
         assertThat(statusOfAComment(user)).isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[part~=action][part~=copies], deleted", "[part~=ban], filtered"})
+    void aBulkActionLeavesUnseenReportsAndAppealsInTheQueue(String action, String status) {
+        String text = "Buy at https://coins.example";
+        String edited = site.comment("ben", "p1", "a threat");
+        site.report("ann", edited, "afraid");
+        site.call("ben", "PATCH", edited, Map.of("text", text));
+        String appealed = site.comment("ben", "p2", text);
+        String version =
+                site.call("mod", "GET", appealed, Map.of()).get("version").asText();
+        site.call("mod", "PUT", appealed + "/status", Map.of("status", "filtered", "version", version));
+        site.call("ben", "POST", appealed + "/appeal", Map.of("reason", "it is my shop"));
+        site.comment("ben", "p3", text);
+        openAs("mod");
+        site.click("[value=recent]");
+        site.awaitTexts("[part=post]", "About p3|About p2|About p1");
+
+        site.click(action);
+        site.click("dialog label");
+        site.click("[part~=confirm]");
+
+        site.awaitTexts(
+                RESULT,
+                "Comments removed: 2. Users banned: 1. Still to review because of an earlier report or an appeal: 2");
+        JsonNode queue = site.call("mod", "GET", "/v1/moderation/queue", Map.of());
+        assertThat(queue.findValuesAsText("status")).containsExactly(status, "filtered");
+        assertThat(queue.toString()).contains("a threat", "afraid", "it is my shop");
     }
 
     @Test
@@ -185,6 +221,8 @@ class ModerationPageTest {
         site.assertAccessible("ban");
         site.click("[part~=confirm]");
 
+        site.awaitTexts(RESULT, "Comments removed: 2. Users banned: 1.");
+        site.click("[part~=cancel]");
         site.awaitTexts("dialog, [part~=badge]", "Hidden|Banned user|Hidden|Banned user|Hidden|Banned user");
         assertThat(statusOfAComment(spammer)).isEqualTo(403);
         site.click("[value=bans]");

@@ -12,6 +12,7 @@ export const TEXT_BYTES = 10_000;
 const REASON_BYTES = 200;
 const REPLIES_FIRST = 3;
 const REPLIES_MORE = 20;
+const REPLIES_MAX = 50; // the largest page
 const HEART = 'M12 21 3.8 12.6A5.5 5.5 0 0 1 12 5.3a5.5 5.5 0 0 1 8.2 7.3Z';
 const UNITS = [['day', 86_400], ['hour', 3_600], ['minute', 60]];
 const WEEK = 604_800;
@@ -42,6 +43,7 @@ export class Comment {
   #isReported = false;
   #replies = new Map(); // by id
   #cursor; // for the next page of replies; undefined before the first page, null after the last
+  #readUpTo = ''; // the id of the last reply in any page; a gap may precede later ones
   #isReading = false;
   #shownText = null;
 
@@ -64,7 +66,8 @@ export class Comment {
       note: part('p', 'note', { role: 'status' }),
       footer: h('footer'),
       replies: h('ol', { role: 'list' }),
-      more: h('button', { type: 'button', onclick: () => this.#readReplies(true) }),
+      more: h('button', { type: 'button', onclick: () => this.#readReplies(true, p.gap.parentNode ? REPLIES_MAX : undefined) }),
+      gap: part('li', 'gap'),
     };
     p.text.append(p.mention, p.body);
     p.header = h('header', {}, p.avatar, p.name, h('span', { class: 'facts' }, p.author, p.pinned, p.permalink));
@@ -128,9 +131,9 @@ export class Comment {
     return this.#replies.get(id);
   }
 
-  /** Shows the first replies and this one, wherever it is in the thread. Resolves to it. */
+  /** Shows a reply, wherever it is in the thread, and as much of the conversation as one request returns. Resolves to it. */
   async openAt(data) {
-    if (this.#cursor === undefined) await this.#readReplies(false);
+    if (this.#cursor !== null) await this.#readReplies(false, REPLIES_MAX);
     const reply = this.#addReply(data);
     this.render();
     return reply;
@@ -198,10 +201,16 @@ export class Comment {
     arrange(p.footer, Object.keys(offered).filter((name) => offered[name]).map((name) => this.#buttons[name]));
 
     const replies = [...this.#replies.values()].sort((a, b) => (a.data.id < b.data.id ? -1 : 1));
-    arrange(p.replies, replies.map(({ element }) => element));
     for (const reply of replies) reply.render();
     const unread = (data.replies ?? 0) - replies.filter((reply) => reply.data.status === 'visible').length;
     const hasMore = this.#cursor === undefined ? unread > 0 : this.#cursor !== null;
+    // A linked or own reply can lie beyond the pages read so far. The button then marks where replies are missing.
+    const rows = replies.map(({ element }) => element);
+    const gapAt = hasMore && unread > 0 ? replies.findIndex((reply) => reply.data.id > this.#readUpTo) : -1;
+    if (gapAt >= 0) rows.splice(gapAt, 0, p.gap);
+    arrange(p.replies, rows);
+    const holder = gapAt >= 0 ? p.gap : p.thread;
+    if (p.more.parentNode !== holder) holder.append(p.more);
     show(p.more, hasMore && (replies.length > 0 ? t('comments.moreReplies') : t('comments.replies', { count: unread })));
     p.thread.hidden = !hasMore && replies.length === 0;
   }
@@ -267,17 +276,20 @@ export class Comment {
     return this.#replies.get(data.id);
   }
 
-  async #readReplies(movesFocus) {
+  async #readReplies(movesFocus, limit = this.#replies.size === 0 ? REPLIES_FIRST : REPLIES_MORE) {
     if (this.#isReading) return;
     this.#isReading = true;
-    const query = new URLSearchParams({ limit: this.#replies.size === 0 ? REPLIES_FIRST : REPLIES_MORE });
+    const query = new URLSearchParams({ limit });
     if (this.#cursor) query.set('cursor', this.#cursor);
     const before = this.#cursor ? [] : [...this.#replies];
     try {
       const page = await this.#list.requests.call('GET', `${this.#path}/replies?${query}`, { expects: 'comments' });
       const first = page.comments.find(({ id }) => !this.#replies.has(id));
       const hadFocus = movesFocus && this.#parts.more.matches(':focus');
-      for (const reply of page.comments) this.#addReply(reply);
+      for (const reply of page.comments) {
+        this.#addReply(reply);
+        if (reply.id > this.#readUpTo) this.#readUpTo = reply.id;
+      }
       // A page that contains the whole thread also reveals which replies were removed.
       for (const [id, reply] of page.next_cursor === null ? before : []) {
         if (!reply.isInUse && !page.comments.some((other) => other.id === id)) this.#replies.delete(id);

@@ -64,7 +64,8 @@ svg { width: 1.2em; height: 1.2em; fill: none; stroke: currentColor; stroke-widt
 [aria-pressed=true] svg { fill: currentColor }
 [part=replies] { margin-inline-start: .35em; padding-inline-start: 1em; border-inline-start: 2px solid var(--line) }
 [part=replies] [part=comment] { margin-top: .4em }
-[part=replies] > button { margin-inline-start: -.55em; font-weight: 600 }
+[part=replies] > button, [part=gap] button { margin-inline-start: -.55em; font-weight: 600 }
+[part=gap] { margin: .5em 0 .9em; padding: .3em 0; border-block: 1px dashed var(--muted) }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }`;
 
 /** Only the button that confirms a destructive action is red. */

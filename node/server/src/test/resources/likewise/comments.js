@@ -345,4 +345,29 @@ export const tests = {
       equal(net.requests.filter(isPage).length, 1, 'reads of the page');
     }
   },
+
+  async 'a linked reply follows the conversation before it, or a button where that is missing'() {
+    const idOf = (i) => `00000000-0000-7000-8000-${`${i}`.padStart(12, '0')}`;
+    for (const [total, before] of [[25, ['22', '23']], [90, ['49', 'Show more replies']]]) {
+      const replies = Array.from({ length: total }, (_, i) => commentOf(idOf(i), `${i}`, { parent: 'c1' }));
+      const { clock, node, element, one } = await listing({ comments: [commentOf('c1', 'top', { replies: total })] });
+      node.first = ({ path, search }) => {
+        const [from, limit] = ['cursor', 'limit'].map((name) => Number(new URLSearchParams(search).get(name)));
+        const page = { comments: replies.slice(from, from + limit), next_cursor: from + limit < total ? `${from + limit}` : null };
+        const body = path.endsWith('/replies') ? page : replies.find(({ id }) => path.endsWith(id));
+        return body && response(200, body);
+      };
+      const shown = () => [...one('replies').querySelectorAll('[part=text], button:not([part])')].filter((part) => part.checkVisibility());
+      const texts = () => shown().map((part) => part.textContent);
+      location.hash = `comment-${idOf(total - 1)}/p1`;
+      await eventually(clock, () => one('linked')).finally(() => history.replaceState(null, '', location.pathname));
+      equal(texts().slice(-3), [...before, `${total - 1}`]);
+
+      one('gap')?.firstChild.focus();
+      one('gap')?.firstChild.click();
+      await clock.advance(1_000);
+      equal(texts(), replies.map(({ text }) => text));
+      equal(element.shadowRoot.activeElement.querySelector('[part=text]').textContent, total > 50 ? '50' : '24', 'focus');
+    }
+  },
 };

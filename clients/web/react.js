@@ -4,7 +4,7 @@
 
 import { createContext, createElement, useCallback, useContext, useEffect, useRef, useState, useSyncExternalStore } from 'react';
 import { displayForm, isApproximate, Likewise } from './likewise.js';
-import { BUTTON, english, fill, isEnglish, labelOf, noteOf, translatorOf, watchLanguage } from './likewise/elements.js';
+import { BUTTON, english, fill, isEnglish, labelOf, noteOf, translatorOf, watchLanguage, whenLoaded } from './likewise/elements.js';
 import { Reactions } from './likewise/reaction-counts.js';
 import { internalsOf } from './likewise/shared.js';
 
@@ -98,24 +98,22 @@ function subscribe(client, post, { likers, comments, reactions, initial, lazy },
   const details = comments ? internalsOf(client).addExtra(post, 'comments').details : {};
   let names = Object.keys(initial?.reactions ?? {});
   let counts = reactions && new Reactions(client, post, names, initial);
-  let isOn = true;
   const update = (state) => listener({
     ...state,
     commentCount: details.comment_count ?? initial?.comment_count ?? null,
     reactions: counts?.isKnown ? names.map((name) => ({ name, count: counts.count(name), mine: counts.isMine(name) })) : [],
   });
   const unwatch = client.watch(post, update, { likers, initial, lazy });
-  if (reactions) {
-    import('./likewise/reactions.js').then(({ namesOf }) => namesOf(client)).then((all) => {
-      if (!isOn || !all) return;
-      [names, counts] = [all, new Reactions(client, post, all)];
-      update(client.state(post));
-    });
-  }
+  const load = () => import('./likewise/reactions.js').then(({ namesOf }) => namesOf(client));
+  const cancel = reactions ? whenLoaded(client, load, (all) => {
+    if (!all) return;
+    [names, counts] = [all, new Reactions(client, post, all)];
+    update(client.state(post));
+  }) : null;
   return {
     react: (name) => (counts ? counts.toggle(name) : client.like(post, name)),
     stop() {
-      isOn = false;
+      cancel?.();
       unwatch();
     },
   };

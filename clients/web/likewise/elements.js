@@ -1,6 +1,7 @@
 // The custom elements of the client. All but a plain `<like-button>` load on demand.
 
 import { displayForm, showCount } from './display.js';
+import { backoff } from './options.js';
 
 /** languages.js loads all other messages. */
 export const BUTTON = {
@@ -48,11 +49,11 @@ export function watchLanguage(element, listener) {
 
 export const english = (key, values) => fill(BUTTON[key], values, 'en');
 
-const overridesOf = (client) => client[Symbol.for('likewise.internals')].options().messages;
+const optionsOf = (client) => client[Symbol.for('likewise.internals')].options();
 
-export const isEnglish = (element, client) => !overridesOf(client) && /^(en(-\S*)?)? (ltr)?$/i.test(languageOf(element));
+export const isEnglish = (element, client) => !optionsOf(client).messages && /^(en(-\S*)?)? (ltr)?$/i.test(languageOf(element));
 
-export const translatorOf = (element, client) => import('./languages.js').then((module) => module.translator(element, overridesOf(client)));
+export const translatorOf = (element, client) => import('./languages.js').then((module) => module.translator(element, optionsOf(client).messages));
 
 /** The accessible name of a like button. It does not depend on `liked`, which `aria-pressed` conveys. */
 export const labelOf = (t, count) => t(count === null ? 'button.like' : 'button.likeCount', { count });
@@ -152,14 +153,25 @@ function define(name, binding, build, needsPost = true) {
   });
 }
 
-/** Attaches a lazily loaded module to an element once it has loaded. Returns the function that detaches it. */
-function attach(loading, element, post, client, options, ...more) {
-  let stop = () => { loading = null; };
-  Promise.all([loading, translatorOf(element, client)]).then(([module, t]) => {
-    if (loading) stop = module.attach(element, post, client, { ...options, t }, ...more);
+/** Retries `load` until it resolves, and passes the result to `start`. Returns a function that cancels or stops it. */
+export function whenLoaded(client, load, start) {
+  let stop = () => { load = null; };
+  const attempt = (count) => load?.().then((loaded) => {
+    if (load) stop = start(loaded);
+  }, (e) => {
+    console.warn('likewise:', e);
+    optionsOf(client).setTimeout(() => attempt(count + 1), backoff(optionsOf(client), count));
   });
-  return () => stop();
+  attempt(1);
+  return () => stop?.();
 }
+
+/** Attaches a lazily loaded module to an element once it has loaded. Returns the function that detaches it. */
+const attach = (load, element, post, client, options, ...more) => whenLoaded(
+  client,
+  () => Promise.all([load(), translatorOf(element, client)]),
+  ([module, t]) => module.attach(element, post, client, { ...options, t }, ...more),
+);
 
 /** A write clears the selection, and screen readers announce it. */
 export function write(element, text) {
@@ -231,13 +243,13 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
       }
       const { profiles, signIn } = internals.options();
       if (profiles || signIn) {
-        stops.push(attach(import('./accounts.js'), element, post, client, options, (...given) => {
+        stops.push(attach(() => import('./accounts.js'), element, post, client, options, (...given) => {
           [knownName, writeNames] = given;
           show(current);
         }));
       }
       if (button.hidden) {
-        stops.push(attach(import('./reactions.js'), element, post, client, options));
+        stops.push(attach(() => import('./reactions.js'), element, post, client, options));
       }
       return stops;
     };
@@ -247,20 +259,20 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
 /** Defines `<comment-list post="…">`. Calling this again rebinds the existing lists to the new client. */
 export function defineCommentList(initialClient, { name = 'comment-list', ...given } = {}) {
   define(name, [initialClient, given], (element) => (...args) => [
-    attach(import('./comments.js'), element, ...args),
+    attach(() => import('./comments.js'), element, ...args),
   ]);
 }
 
 /** Defines `<liker-list post="…">`, in the same way. */
 export function defineLikerList(initialClient, { name = 'liker-list', ...given } = {}) {
   define(name, [initialClient, given], (element) => (...args) => [
-    attach(import('./likers.js'), element, ...args),
+    attach(() => import('./likers.js'), element, ...args),
   ]);
 }
 
 /** Defines `<moderation-queue>`, in the same way. */
 export function defineModerationQueue(initialClient, { name = 'moderation-queue', ...given } = {}) {
   define(name, [initialClient, given], (element) => (...args) => [
-    attach(import('./moderation.js'), element, ...args),
+    attach(() => import('./moderation.js'), element, ...args),
   ], false);
 }

@@ -17,14 +17,9 @@ const FILES = {
   zh: () => import('./messages-zh.js'),
 };
 
-const catalogs = new Map(); // promises by language
 const checked = new WeakSet(); // the values of the option `messages`
 
-/** Resolves to a language's catalog, which is empty if there is none or it fails to load. */
-function catalogOf(language) {
-  if (!catalogs.has(language)) catalogs.set(language, FILES[language]?.().then((module) => module.default, () => {}));
-  return catalogs.get(language);
-}
+const catalogOf = async (language) => (await FILES[language]?.())?.default;
 
 /** Returns the canonical form of a language tag, or `en` if it is invalid. Some sites write pt_BR for pt-BR. */
 function localeOf(tag) {
@@ -36,7 +31,7 @@ function localeOf(tag) {
 }
 
 function warnOfUnknownKeys(overrides, english) {
-  if (!overrides || !english || checked.has(overrides)) return;
+  if (!overrides || checked.has(overrides)) return;
   checked.add(overrides);
   for (const [tag, catalog] of Object.entries(overrides)) {
     const unknown = typeof catalog === 'object' ? Object.keys(catalog).filter((key) => !(key in english)) : [tag];
@@ -52,13 +47,13 @@ const isolate = (text, isWithinRtl) => (text === '' || isRtl(text) === isWithinR
 /**
  * Resolves to the function `t(key, values)` for an element. For `lang="pt-BR"`, it takes each message from the first of
  * pt-BR, pt and en that has it. `overrides` is the option `messages`, which precedes the catalog of the same language.
- * `t.locale` is for `Intl`, and `t.isolate` prepares the result for display.
+ * `t.locale` is for `Intl`, and `t.isolate` prepares the result for display. Rejects if the English catalog fails to load.
  */
 export async function translator(element, overrides) {
   const locale = localeOf(inherited(element, 'lang'));
   const isWithinRtl = inherited(element, 'dir').toLowerCase() === 'rtl';
   const subtags = locale.split('-');
-  const [english, translated] = await Promise.all(['en', subtags[0]].map(catalogOf));
+  const [english, translated] = await Promise.all([catalogOf('en'), catalogOf(subtags[0]).catch(() => {})]);
   warnOfUnknownKeys(overrides, english);
   const own = (tag) => Object.entries(overrides ?? {}).find(([other]) => other.toLowerCase() === tag.toLowerCase())?.[1];
   const sources = [

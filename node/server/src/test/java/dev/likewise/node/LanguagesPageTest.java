@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.chrome.ChromeDriver;
 
 /** Shows every element in three scripts and both directions, and leaves screenshots for a person to look at. */
@@ -76,19 +77,42 @@ class LanguagesPageTest {
         site.assertAccessible("copies-" + lang);
     }
 
+    private static void block(String... patterns) {
+        ChromeDriver driver = (ChromeDriver) browser.driver();
+        driver.executeCdpCommand("Network.enable", Map.of());
+        driver.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of(patterns)));
+    }
+
+    /** The list imports {@code links.js} indirectly. */
+    @ParameterizedTest
+    @ValueSource(strings = {"messages-en.js", "languages.js", "comments.js", "links.js"})
+    void listAppearsOnceAFailedDownloadSucceeds(String file) {
+        browser.expectError(file);
+        block("*/" + file);
+        try {
+            site.open("ann", "lang=en", READERS);
+            browser.awaitTrue(
+                    "performance.getEntriesByType('resource').filter(({ name }) => name.endsWith('/%s')).length > 2"
+                            .formatted(file));
+            site.awaitValue("all('[part=title]').length", 0L);
+        } finally {
+            block();
+        }
+
+        awaitText("[part=title]", "3 comments");
+    }
+
     @Test
     void englishReplacesACatalogThatFailsToLoad() {
         browser.expectError("messages-ar");
-        ChromeDriver driver = (ChromeDriver) browser.driver();
-        driver.executeCdpCommand("Network.enable", Map.of());
-        driver.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of("*messages-ar.js")));
+        block("*messages-ar.js");
         try {
             site.open("ann", "lang=ar dir=rtl", READERS);
 
             awaitText("[part=title]", "3 comments");
             site.assertAccessible("fallback");
         } finally {
-            driver.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of()));
+            block();
         }
     }
 }

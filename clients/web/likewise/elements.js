@@ -95,6 +95,7 @@ svg { width: 1.15em; height: 1.15em; vertical-align: -.2em; fill: none; stroke: 
 [part=liked-by] { flex: 1 9em; overflow-wrap: anywhere }
 [part=note], [part=sign-in] { font-size: .85em }
 a, [part=sign-in] { color: inherit; text-decoration: underline }
+[part=liked-by]:not(:empty) + [part=note] { flex: 100% }
 [part=note]:empty { position: absolute }
 @media (prefers-reduced-motion: no-preference) {
   svg { transition: scale .15s }
@@ -231,7 +232,7 @@ export function defineLikeButton(initialClient, { name = 'like-button', ...given
           onShow: (shown) => button.setAttribute('aria-label', nameFor(shown)),
         });
         const names = likers && state.disabled.includes('sample') ? t('button.likersDisabled') : likedByOf(t, state, (user) => shorten(nameOf(user)));
-        writeNames(likedBy, isLoading ? '' : names, state);
+        writeNames(likedBy, !isLoading && (likers || state.hidden) ? names : '', state);
         write(note, noteOf(t, state));
       };
       const stops = [client.watch(post, show, { likers, initial, lazy: true }), client.observe(element, post), () => { current = null; }];

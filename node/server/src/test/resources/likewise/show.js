@@ -180,6 +180,29 @@ export const tests = {
     equal(part(all, 'liked-by'), 'Liked by you, Alice, and 4,201 others');
   },
 
+  async buttonWithoutTheAttributeIgnoresLikersThatOthersRequest() {
+    const all = await button({ p: 2 }, { profiles: () => ({ u8: { name: 'Alice' } }) });
+    all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p: { count: 2, liked: false, sample: [{ user: 'u8' }] } } }));
+    const other = document.body.appendChild(all.host.cloneNode());
+    other.setAttribute('likers', '');
+    await eventually(all.clock, () => part({ host: other }, 'liked-by') === 'Liked by Alice and 1 other');
+    equal(part(all, 'liked-by'), '');
+  },
+
+  async noteDoesNotSqueezeLikedBy() {
+    const all = await button({ p: 4202 }, { profiles: () => ({ u8: { name: 'Alexandra Papadopoulos' } }) });
+    all.net.rules.push(({ search }) => search === '?with=sample' && response(200, { posts: { p: { count: 4202, liked: false, sample: [{ user: 'u8' }] } } }));
+    all.net.once(isTap, () => problem(403, 'banned'));
+    all.host.setAttribute('likers', '');
+    all.host.style.width = '420px';
+    await eventually(all.clock, () => part(all, 'liked-by').includes('Papadopoulos'));
+    const width = () => all.host.shadowRoot.querySelector('[part=liked-by]').offsetWidth;
+    const before = width();
+    all.button.click();
+    await eventually(all.clock, () => part(all, 'note') === 'Not counted: you are banned.');
+    equal(width(), before);
+  },
+
   async asynchronousNameIsRequestedOnceAndShownWhenItArrives() {
     const pending = [];
     const all = await button({ p: 2 }, { profiles: () => new Promise((resolve) => { pending.push(resolve); }) });

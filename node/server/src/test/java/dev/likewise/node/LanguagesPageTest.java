@@ -21,7 +21,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 class LanguagesPageTest {
     private static final String READERS = """
             <p><like-button post=sunrise likers></like-button>
-            <p><like-button post=sunrise reactions></like-button>
+            <p><like-button post=sunrise reactions likers></like-button>
             <liker-list post=sunrise></liker-list>
             <comment-list post=sunrise sort=old></comment-list>""";
 

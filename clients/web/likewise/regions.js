@@ -3,6 +3,7 @@
 import { nodeUrls, backoff, withTimeout } from './options.js';
 
 const PROBE_MIN_MS = 2_000; // the minimum delay before a failed node is pinged
+const RECHECK_MS = 3_000; // how often a node that holds requests is pinged, and those requests look for another
 const RANK_MS = 120_000; // the minimum time between two rankings
 // The selected node's ping time is reduced by these, so that jitter does not move the client.
 const STAY_FACTOR = 0.8;
@@ -25,6 +26,7 @@ export class Regions {
   #ranked; // base URLs, nearest first
   #failing = new Map(); // {times, at, timer} for each failing node
   #throttledUntil = new Map(); // for each node, the time until which it asked the client to wait
+  #recheckTimer;
   #selected;
   #closed = false;
 
@@ -45,12 +47,21 @@ export class Regions {
     return this.#ranked.reduce((a, b) => (failedAt(b) < failedAt(a) ? b : a));
   }
 
+  /** Returns 0 if a request may be sent, or else how long to wait before asking again. */
   waitMs() {
-    return Math.max(0, (this.#throttledUntil.get(this.current()) ?? 0) - this.#options.now());
+    return Math.min(this.#heldMs(this.current()), this.#ranked[1] ? RECHECK_MS : Infinity);
   }
 
+  #heldMs(base) {
+    return Math.max(0, (this.#throttledUntil.get(base) ?? 0) - this.#options.now());
+  }
+
+  /** Holds the requests to a node. Meanwhile, only a ping can reveal that it has failed. */
   throttle(base, ms) {
     this.#throttledUntil.set(base, this.#options.now() + ms);
+    this.#options.clearTimeout(this.#recheckTimer);
+    const recheck = async () => (await this.#get(base, 'ping') ? this.throttle(base, this.#heldMs(base)) : this.failed(base));
+    if (ms > RECHECK_MS && this.#ranked[1] && !this.#closed) this.#recheckTimer = this.#options.setTimeout(recheck, RECHECK_MS);
   }
 
   /** Marks a node as reachable. Returns whether it had been failing. */
@@ -66,7 +77,7 @@ export class Regions {
   failed(base, waitMs = 0) {
     const times = (this.#failing.get(base)?.times ?? 0) + 1;
     this.#options.clearTimeout(this.#failing.get(base)?.timer);
-    this.throttle(base, waitMs);
+    this.#throttledUntil.set(base, this.#options.now() + waitMs);
     const probe = async () => ((await this.#ping(base)) < Infinity ? this.succeeded(base) : this.failed(base));
     const skipProbe = this.#closed || this.#ranked.length < 2;
     const timer = skipProbe ? null : this.#options.setTimeout(probe, Math.max(waitMs, PROBE_MIN_MS) + backoff(this.#options, times));
@@ -127,6 +138,7 @@ export class Regions {
 
   close() {
     this.#closed = true;
+    this.#options.clearTimeout(this.#recheckTimer);
     for (const { timer } of this.#failing.values()) this.#options.clearTimeout(timer);
   }
 }

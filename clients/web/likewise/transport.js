@@ -242,7 +242,7 @@ export class Transport {
   /** Returns how long the next request must wait to keep the pace. */
   #pace() {
     const now = this.#options.now();
-    this.#pacedUntil = Math.max(this.#pacedUntil, now + this.#regions.waitMs()) + REQUEST_GAP_MS;
+    this.#pacedUntil = Math.max(this.#pacedUntil, now) + REQUEST_GAP_MS;
     return this.#pacedUntil - now - BURST_MS;
   }
 
@@ -253,9 +253,9 @@ export class Transport {
    */
   async requestOnce(method, path, asUser, { isValid, hasOwnLimit, isTap, ...init }) {
     if (this.#regions.starting) await this.#regions.starting;
-    for (let ms = isTap ? 0 : this.#pace(); (ms = Math.max(ms, this.#regions.waitMs())) > 0; ms = 0) {
-      await new Promise((resolve) => this.#options.setTimeout(resolve, ms + backoff(this.#options, 1)));
-    }
+    const pause = (ms) => new Promise((resolve) => this.#options.setTimeout(resolve, ms + backoff(this.#options, 1)));
+    while (this.#regions.waitMs() > 0) await pause(this.#regions.waitMs());
+    for (let ms = isTap ? 0 : this.#pace(); (ms = Math.max(ms, this.#regions.waitMs())) > 0; ms = 0) await pause(ms);
     const base = this.#regions.current();
     const visitorToken = asUser ? this.#activeVisitorToken : null;
     const headers = { ...init.headers, ...(asUser ? this.#identityHeaders() : {}) };

@@ -277,4 +277,22 @@ export const tests = {
     await clock.advance(20_000);
     equal([...new Set(net.taps.map(({ origin }) => origin))].sort(), [AP, US], 'regions that were contacted');
   },
+
+  async retryAfterHoldsRequestsOnlyWhileItsRegionWorks() {
+    for (const dies of [false, true]) {
+      const { clock, net, client } = world({ url: [US, EU] });
+      net.once(isTap, () => problem(429, 'too-many-requests', { 'Retry-After': '60' }));
+      await tapped(client, clock);
+      client.watch('q', () => {});
+      const sent = () => [isTap, isRead].map((matches) => net.requests.slice(1).find(matches)?.origin);
+      await clock.advance(10_000);
+      if (dies) net.dead.add(US);
+      await clock.advance(8_000);
+      equal(sent(), dies ? [EU, EU] : [null, null]);
+      await clock.advance(40_000);
+      equal(sent(), dies ? [EU, EU] : [null, null]);
+      await clock.advance(5_000);
+      equal(sent(), dies ? [EU, EU] : [US, US]);
+    }
+  },
 };

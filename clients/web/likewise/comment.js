@@ -81,7 +81,7 @@ export class Comment {
     const button = (action, onclick) => h('button', { type: 'button', part: `action ${action}`, 'aria-describedby': p.name.id, onclick });
     this.#buttons = {
       like: button('like', () => this.#like.set(!this.#isLiked())),
-      reply: button('reply', () => this.#reply()),
+      reply: button('reply', () => (list.maySignIn ? list.signIn() : this.#reply())),
       approve: button('approve', () => this.#act(() => this.#approve())),
       pin: button('pin', () => this.#act(() => this.#pin())),
       edit: button('edit', () => this.#edit()),
@@ -190,7 +190,7 @@ export class Comment {
     for (const [name, button] of Object.entries(others)) write(button, t(`comments.${name === 'pin' && data.pinned ? 'unpin' : name}`));
     const offered = {
       like: isVisible,
-      reply: isVisible && this.#list.mayWrite,
+      reply: isVisible && (this.#list.mayWrite || this.#list.maySignIn),
       approve: mayApprove,
       pin: mayAct && isPostAuthor && isVisible && !this.#top,
       edit: mayAct && isOwn && isVisible,

@@ -37,6 +37,8 @@ class CommentList {
   #started = null; // the promise of the first load
   #linked = null; // the comment that the page's URL names
   #hasAccount = null; // as of the last read of the user
+  #isSignedOut = false;
+  #signIn; // the control that leads to the page's sign-in, or null
   #sort;
   #comments = new Map(); // by id, in the order of the page
   #cursor; // undefined before the first page, null after the last
@@ -95,11 +97,12 @@ class CommentList {
       this.#read();
     });
     const button = (onclick, text = '') => h('button', { part: 'more', type: 'button', onclick }, text);
+    this.#signIn = signInControl(this.#client, t('comments.signIn'));
     const p = this.#parts = {
       title: h('span', { part: 'title', role: 'heading', 'aria-level': 2, tabindex: -1, id: this.newElementId() }),
       sort,
       form: makeForm(this, { label: t('comments.write'), action: t('comments.send'), draft: this.draft('new'), bytesMax: TEXT_BYTES, submit }).element,
-      signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, signInControl(this.#client, t('comments.signIn')) ?? t('comments.needsAccount'))),
+      signIn: h('div', { part: 'hint' }, h('slot', { name: 'sign-in' }, this.#signIn ?? t('comments.needsAccount'))),
       banned: h('p', { part: 'hint', role: 'status', tabindex: -1 }),
       linkNotice: h('p', { part: 'notice', tabindex: -1, hidden: '' }),
       closed: h('p', { part: 'hint' }, t('comments.closed')),
@@ -130,6 +133,15 @@ class CommentList {
 
   get mayWrite() {
     return this.mayAct && this.#settings.comments !== 'off';
+  }
+
+  /** Whether the reader has no account here, and could write after `signIn()`. */
+  get maySignIn() {
+    return this.#isSignedOut && this.#signIn !== null && this.#settings.comments !== 'off';
+  }
+
+  signIn() {
+    this.#signIn.click();
   }
 
   /** Whether the user has an account and is not banned. */
@@ -263,6 +275,7 @@ class CommentList {
     if (this.#retry || hasFailed) this.#retry = () => this.#load();
     this.user = this.#userSettings.user;
     this.#hasAccount = hasAccount;
+    this.#isSignedOut = this.user === null && !hasFailed;
     const wasSigningIn = this.#parts.signIn.matches(':focus-within');
     this.#tick();
     if (wasSigningIn && this.mayWrite) this.#parts.form.elements[0].focus();

@@ -370,4 +370,22 @@ export const tests = {
       equal(element.shadowRoot.activeElement.querySelector('[part=text]').textContent, total > 50 ? '50' : '24', 'focus');
     }
   },
+
+  async 'Reply leads a reader without an account to the sign-in'() {
+    let token = null;
+    const before = (net) => net.rules.push(({ path, headers }) => path === '/v1/me/settings' && !headers.Authorization && problem(401, 'unauthorized'));
+    const signedOut = (more) => listing({ comments: [commentOf('c1', 'top')], user: null, token: () => token, ready: 'hint', before, ...more });
+    equal((await signedOut()).one('reply'), null, 'without the option');
+    equal((await signedOut({ signIn: '/login', page: { settings: { comments: 'off' } }, ready: 'text' })).one('reply'), null, 'when closed');
+    (await signedOut({ signIn: '#login' })).one('reply').click();
+    equal(location.hash, '#login');
+    history.replaceState(null, '', location.pathname);
+
+    const { clock, element, one } = await signedOut({ signIn: async () => { token = 't1'; } });
+    one('reply').focus();
+    one('reply').click();
+    await eventually(clock, () => !one('form').hidden);
+    element.shadowRoot.activeElement.click();
+    equal(element.shadowRoot.activeElement.placeholder, 'Reply to u1');
+  },
 };

@@ -5,7 +5,8 @@ import { h } from './shared.js';
 // A URL ends at a space, at an invisible or directional character, at an emoji, or at punctuation outside ASCII.
 const CANDIDATE = /(?<![a-z\d])https?:\/\/(?:(?![<>"`\\\p{DI}\p{ExtPict}])[!-~\p{L}\p{M}\p{N}]){1,2048}/giu;
 // Chinese, Japanese and Thai have no spaces, and Korean attaches particles, so such text directly follows a URL.
-const FOLLOWING_TEXT = /(?<=[a-z\d])[,!?)]?[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}]/iu;
+// The exception is the title of a wiki page, as in /wiki/JR東日本. Japanese particles are in Hiragana.
+const FOLLOWING_TEXT = /(?<=[a-z\d])(?![\p{sc=Han}\p{sc=Kana}](?<=\/wiki\/[^/?#]*))[,!?)]?[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}]/iu;
 const OPENERS = { ')': '(', ']': '[', '}': '{' };
 const TRAILING = '.,:;!?\'*([{';
 

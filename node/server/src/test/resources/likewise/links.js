@@ -29,6 +29,11 @@ export const tests = {
       '请看«https://a.example/1»，然后«https://b.example»吧', '«https://a.example/x»에서', '«https://a.example/?q=東京»', '«https://a.example/Köln»');
   },
 
+  'the title of a wiki page may mix scripts'() {
+    assertMarked('«https://ja.wikipedia.org/wiki/JR東日本»', '«https://ja.wikipedia.org/wiki/NHKニュース»。', '«https://ja.wikipedia.org/wiki/Java»を見て',
+      '«https://a.example/JR»東日本', '«https://a.example/wiki/x?id=1»然后');
+  },
+
   'only HTTP and HTTPS become links'() {
     assertMarked('javascript:alert(1)', 'javascript://a.example/%0aalert(1)', 'data:text/html,<script>alert(1)</script>', 'ftp://a.example',
       '//a.example', 'www.a.example', 'xhttps://a.example', 'httpſ://a.example', 'https://', 'https://.', 'http://?', 'https://a.example:99999',

@@ -7,7 +7,7 @@ const requests = [];
 const rejections = []; // failed requests, and the errors of the socket
 
 async function recordingFetch(url, init) {
-  const request = { path: new URL(url).pathname };
+  const request = { path: new URL(url).pathname, at: performance.now() };
   requests.push(request);
   const response = await fetch(url, init).catch((e) => {
     rejections.push({ url, error: `${e}` });
@@ -104,10 +104,17 @@ async function framesOf(element, condition) {
   return [...seen];
 }
 
+/** Returns the reads of comment lists that are neither the first of their list nor late enough to be a poll. */
+function extraListReads() {
+  const pollMinMs = 0.8 * 30_000;
+  const reads = requests.filter(({ path }) => path.endsWith('/comments'));
+  return reads.filter((read) => read.at < pollMinMs * reads.filter(({ path }) => path === read.path).indexOf(read));
+}
+
 if (location.search !== '?wait') start();
 
 Object.assign(globalThis, {
-  requests, rejections, start, call, comment, posts, list, button, parts, focused, isComplete, linked, act, scrollToBottom, framesOf,
+  requests, rejections, start, call, comment, posts, list, button, parts, focused, isComplete, linked, act, scrollToBottom, framesOf, extraListReads,
   // A site hosts these files itself, where they do not count against the node's limits.
   preload: () => Promise.all(['comments', 'reactions', 'languages', 'messages-en'].map((name) => import(`${node}/likewise/${name}.js`))),
   incompleteInView: () => posts().filter((post) => isInView(list(post)) && !isComplete(post)),

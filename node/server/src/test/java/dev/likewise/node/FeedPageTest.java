@@ -141,7 +141,7 @@ class FeedPageTest {
         awaitValue("isComplete('p49')", true);
         assertNothingWasRejected();
         assertThat(requests("settings$")).isEqualTo(1);
-        assertThat(requests("/comments$")).isLessThanOrEqualTo(POSTS);
+        assertThat(browser.script("return extraListReads()")).isEqualTo(List.of());
         assertThat(requests("lookup$")).isLessThan(8);
     }
 

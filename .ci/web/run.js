@@ -49,6 +49,19 @@ const { Article } = await import('./built/Article.js');
 const article = renderToString(createElement(Article, { run: version, url: node, token }));
 assert.match(article, /aria-pressed="true" aria-label="Like, 1,234 likes">♥/);
 
+// The guide's read on the server survives a region that hangs, refuses connections or fails.
+writeFileSync('read-posts.js', /```js\n(export function readPosts.*?)```/s.exec(readFileSync(guide, 'utf8'))[1]);
+const { readPosts } = await import('./read-posts.js');
+const faulty = createServer(({ url }, response) => url.startsWith('/hangs') || response.writeHead(503).end('{}')).listen(0, '127.0.0.1');
+await once(faulty, 'listening');
+const broken = ['http://127.0.0.1:2', ...['hangs', 'fails'].map((path) => `http://127.0.0.1:${faulty.address().port}/${path}`)];
+for (const [reader, liked] of [[null, undefined], [token, false]]) {
+  const posts = await readPosts([...broken, node], ['a b&c', 'd'], reader);
+  assert.deepEqual([posts['a b&c'].count, posts.d.liked], [0, liked]);
+}
+assert.deepEqual(await readPosts(broken, ['d'], token), {});
+faulty.close().closeAllConnections();
+
 const script = buildSync({ entryPoints: ['built/page.js'], bundle: true, format: 'esm', write: false }).outputFiles[0].text;
 const page = `<!doctype html><html lang=de><meta charset=utf-8><script type=module src=/page.js></script>
 <body data-node="${node}" data-token="${token}"><main>${html}</main><article>${article}</article>`;

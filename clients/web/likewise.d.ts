@@ -202,9 +202,9 @@ export interface Relation {
   add(target: string | number): Promise<TargetState>;
   remove(target: string | number): Promise<TargetState>;
   get(target: string | number): Promise<TargetState>;
-  /** The users of a target, such as its followers, newest first. */
+  /** The users of a target, such as its followers. The newest come first, unless the list is `sorted_by_id`. */
   users(target: string | number, page?: PageOptions):
-    Promise<{ users: { user: string; at: string }[]; next_cursor: string | null; hidden?: true }>;
+    Promise<{ users: { user: string; at: string }[]; next_cursor: string | null; hidden?: true; sorted_by_id?: true }>;
   /** The targets of the client's user or of another one, newest first. */
   targets(page?: PageOptions & { user?: string }):
     Promise<{ targets: { target: string; at: string }[]; next_cursor: string | null }>;

@@ -20,8 +20,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A moderator's ban, which stops every write of a user that others can see. It is stored as JSON in one LWW register, so of a concurrent ban and
- * lift, the later one wins (ADR 0068).
+ * A moderator's ban, which stops every write of a user that others can see. It is stored as JSON in one LWW register,
+ * so of a concurrent ban and lift, the later one wins (ADR 0068).
  *
  * @param until when the ban ends; empty if it lasts until it is lifted
  */

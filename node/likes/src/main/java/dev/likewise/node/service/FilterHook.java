@@ -227,8 +227,8 @@ public final class FilterHook implements AutoCloseable {
      * Requests a verdict on a comment. Without {@code filter-url}, every comment passes immediately, on the calling
      * thread.
      *
-     * @param onVerdict receives why the comment is held, if it is, and must not block; on {@code REJECT}, the requester receives
-     *     an error instead
+     * @param onVerdict receives why the comment is held, if it is, and must not block; on {@code REJECT}, the
+     *     requester receives an error instead
      */
     public void checkComment(Request request, Record payload, Requester requester, Consumer<HoldReason> onVerdict) {
         if (client == null) {

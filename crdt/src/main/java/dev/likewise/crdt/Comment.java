@@ -336,6 +336,16 @@ public record Comment(
         return new Comment(CommentStatus.PENDING, author, text, replyTo, editedMillis, false, reason, textKey);
     }
 
+    /** Returns this comment as a response to another reply of its thread. */
+    public Comment inReplyTo(String reply) {
+        return new Comment(status, author, text, reply, editedMillis, locked, heldFor, textKey);
+    }
+
+    /** Compares everything but the {@link #textKey}, which two versions may compute differently for the same text. */
+    public boolean equalsIgnoringTextKey(Comment other) {
+        return other.equals(new Comment(status, author, text, replyTo, editedMillis, locked, heldFor, other.textKey));
+    }
+
     private Comment with(CommentStatus otherStatus, boolean otherLocked) {
         return new Comment(otherStatus, author, text, replyTo, editedMillis, otherLocked, heldFor, textKey);
     }

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.CommentStatus;
+import dev.likewise.crdt.Comment.HoldReason;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
@@ -218,6 +221,31 @@ class ImportSafetyTest {
     }
 
     @Test
+    void aReplyToAReplyKeepsItsHoldReasonAndIsFoundAsACopy() throws IOException {
+        String held = comment(3, "cy", 2)
+                .replace("\"\"text\"\"", "\"\"status\"\":\"\"pending\"\",\"\"held_for\"\":\"\"filter\"\",\"\"text\"\"");
+
+        forum.ok("import", file(COMMENTS + comment(1, "ann", 0) + comment(2, "bob", 1) + held));
+
+        assertThat(review(3).optionalText("held_for")).contains("filter");
+        assertThat(review(3).optionalText("text_key")).contains(review(1).text("text_key"));
+    }
+
+    @Test
+    void aCommentIsUnchangedIfAnotherVersionHasComputedItsTextKey() throws Exception {
+        Comment stored = new Comment(CommentStatus.VISIBLE, "ann", "hi", "", 0, false, HoldReason.NONE, "other");
+        RegisterKey key = new RegisterKey(Subject.comments(post), id(1));
+        HybridTimestamp date = Comment.timeIn(id(1));
+        BackdatedWrites.write(
+                forum.node().writes(),
+                List.of(new BackdatedWrite(key, 1, date, stored.status().kind(), stored.body(1))));
+        String export = dir.resolve("text-key.csv").toString();
+        forum.ok("export", export, "--escape-formulas");
+
+        assertThat(forum.ok("import", export, "--check").out()).doesNotContain("superseded");
+    }
+
+    @Test
     void aReplyToAReplyKeepsTheModeratorsLock() throws IOException {
         String locked = comment(3, "cy", 2)
                 .replace("\"\"text\"\"", "\"\"status\"\":\"\"restricted\"\",\"\"locked\"\":true,\"\"text\"\"");
@@ -328,6 +356,11 @@ class ImportSafetyTest {
         return forum.node().reads().elementsAfter(Subject.post(post), "", 10).stream()
                 .map(liker -> liker.element())
                 .toList();
+    }
+
+    private JsonObject review(int number) {
+        return JsonObject.read(
+                Ids.utf8(forum.call("mod", "GET /v1/moderation/comments/" + id(number) + "?post=" + post)));
     }
 
     private static String id(int number) {

@@ -115,13 +115,7 @@ public final class Importer {
         Comment comment = Comment.of(reply.kind(), reply.body());
         if (comment.status() != Comment.CommentStatus.DELETED
                 && comment.replyTo().isEmpty()) {
-            comment = new Comment(
-                    comment.status(),
-                    comment.author(),
-                    comment.text(),
-                    parent,
-                    comment.editedMillis(),
-                    comment.locked());
+            comment = comment.inReplyTo(parent);
         }
         RegisterKey key = new RegisterKey(
                 Subject.replies(reply.key().subject().ownerId(), thread),
@@ -237,9 +231,7 @@ public final class Importer {
         if (line.body().rank() != current.body().rank()) {
             return line.body().rank() > current.body().rank() ? ImportOutcome.MISSING : ImportOutcome.SUPERSEDED;
         }
-        if (current.weight() != line.weight()
-                || !current.body().equals(line.body())
-                || (isComment(line) && current.kind() != line.kind())) {
+        if (current.weight() != line.weight() || !hasSameContent(line, current)) {
             return line.isSupersededBy(current) ? ImportOutcome.SUPERSEDED : ImportOutcome.MISSING;
         }
         // An id can be erased twice, in which case the later proof covers more.
@@ -250,6 +242,12 @@ public final class Importer {
         return isLike && current.since().micros() != line.date().micros()
                 ? ImportOutcome.OTHER_DATE
                 : ImportOutcome.UNCHANGED;
+    }
+
+    private static boolean hasSameContent(BackdatedWrite line, LwwRegister current) {
+        return isComment(line) && current.present()
+                ? Comment.of(line.kind(), line.body()).equalsIgnoringTextKey(Comment.of(current.kind(), current.body()))
+                : current.body().equals(line.body());
     }
 
     /**

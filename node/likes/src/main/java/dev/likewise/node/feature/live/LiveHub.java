@@ -321,7 +321,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             topic.update(LiveCount.read(shared, shared.reader(), topic.subject(), topic.with));
             return true;
         } catch (StoreException | ServiceException e) {
-            LOG.debug("Could not read the count of {}; retrying on the next tick", topic.subject(), e);
+            LOG.debug("Could not read a live count; retrying on the next tick", e);
             return false;
         }
     }

@@ -352,11 +352,11 @@ class ConsolePageTest {
 
     @Test
     void theExamplePageFitsAPhoneAndTakesALikeFromTheKeyboard() {
-        String heart = "document.querySelector('like-button').shadowRoot.querySelector('button')";
+        String thumb = "document.querySelector('like-button').shadowRoot.querySelector('[part~=reaction]')";
         size(390, 844);
         try {
             browser.open(console("example"));
-            browser.awaitTrue(heart + ".ariaLabel === 'Like the sunrise, 0'");
+            browser.awaitTrue(thumb + "?.ariaLabel === '👍, 0 people'");
             assertThat(browser.script("return document.documentElement.scrollWidth"))
                     .isEqualTo(390L);
 
@@ -368,7 +368,7 @@ class ConsolePageTest {
                     "fetch('/v1/posts/dev-sunrise/likes', { cache: 'no-store' }).then((response) => response.json())"
                             + ".then(({ count }) => { globalThis.counted = count; }) && globalThis.counted === 1");
             browser.reload();
-            browser.awaitTrue(heart + ".ariaLabel === 'Like the sunrise, 1' && " + heart + ".ariaPressed === 'true'");
+            browser.awaitTrue(thumb + "?.ariaLabel === '👍, 1 person' && " + thumb + ".ariaPressed === 'true'");
         } finally {
             command("Emulation.clearDeviceMetricsOverride", Map.of());
         }

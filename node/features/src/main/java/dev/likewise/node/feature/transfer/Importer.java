@@ -245,7 +245,7 @@ public final class Importer {
     }
 
     private static boolean hasSameContent(BackdatedWrite line, LwwRegister current) {
-        return isComment(line) && current.present()
+        return (isComment(line) && current.present())
                 ? Comment.of(line.kind(), line.body()).equalsIgnoringTextKey(Comment.of(current.kind(), current.body()))
                 : current.body().equals(line.body());
     }

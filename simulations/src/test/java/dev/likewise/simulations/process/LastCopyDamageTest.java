@@ -49,6 +49,9 @@ class LastCopyDamageTest {
     private NodeProcess us;
     private NodeProcess eu;
 
+    /** Depends on where the blocks of a table end, because the comments in an intact block are recovered. */
+    private int commentsReportedLost;
+
     @BeforeEach
     void create() {
         String[] settings = LenientSettings.forNode("--tap-age-limit=0ms", "--events-retention=0ms", "--shards=1");
@@ -80,6 +83,7 @@ class LastCopyDamageTest {
         shell(damageLoneNode() + " --yes --accept-loss");
 
         expectExactAndPrivate();
+        assertThat(read("/v1/posts/p/comments").path("comments")).hasSize(PRIVATE - commentsReportedLost);
     }
 
     /** Returns the restore command that the node has printed, after checking that it stops at the loss. */
@@ -106,9 +110,12 @@ class LastCopyDamageTest {
         String restore = advice(us, " restore " + us.data());
         assertThatThrownBy(() -> shell(restore + " --yes")).hasMessageContaining("in use by another process");
         us.stop();
-        assertThatThrownBy(() -> shell(restore + " --yes"))
+        String refusal = assertThatThrownBy(() -> shell(restore + " --yes"))
                 .hasMessageContainingAll(
-                        "comments: " + PRIVATE, "reactions: " + (LIKES - UNLIKES), "the newest backup after SOURCE");
+                        "comments: ", "reactions: " + (LIKES - UNLIKES), "the newest backup after SOURCE")
+                .actual()
+                .getMessage();
+        commentsReportedLost = Integer.parseInt(refusal.replaceAll("(?s).*comments: (\\d+).*", "$1"));
         assertThat(damaged).isNotEmpty().allMatch(Files::exists);
         return restore;
     }

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  *
  * <p>Its features are overlapping runs of letters, because many scripts do not separate words. Case, style, accents,
  * look-alike letters, digits, punctuation, emoji and the paths of links make no difference, since these are what a
- * spammer varies. The first call loads ICU's data, so {@link #of} must not run on an event loop.
+ * spammer varies. The first call loads ICU's data, which takes about 0.1 s; see {@link #warmUp}.
  */
 public final class Fingerprint {
     private static final int BITS = 512;
@@ -89,6 +89,11 @@ public final class Fingerprint {
         this.linkHash = linkHash;
         this.destinations = destinations;
         this.key = key;
+    }
+
+    /** Loads ICU's data and the hash functions, so that the first comment does not wait for them. */
+    public static void warmUp() {
+        keyOf("See https://example.com/page, or call 555 0100 123");
     }
 
     /**

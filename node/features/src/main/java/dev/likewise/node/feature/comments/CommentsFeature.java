@@ -24,6 +24,7 @@ import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.service.SharedServices;
 import dev.likewise.node.telemetry.EnumCounters;
 import dev.likewise.node.telemetry.MetricWriter;
+import dev.likewise.node.text.Fingerprint;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +68,7 @@ public final class CommentsFeature implements Feature, PostExtra {
         counts = new CommentCounts(shared.reader(), self);
         if (services.settings().features().has(FeatureName.COMMENTS)) {
             services.reads().derive(counts);
+            Fingerprint.warmUp();
         }
         pages = new PageRoutes(shared, rankings, counts);
         writes = new WriteRoutes(

@@ -31,10 +31,20 @@ public final class Ids {
     public static final String LAST =
             Character.toString(Character.MAX_CODE_POINT).repeat(MAX_BYTES / 4);
 
+    /** The greatest id that is reserved for visitors: the highest possible 128 bytes of UTF-8 with their prefix. */
+    public static final String LAST_VISITOR = Relation.VISITOR_PREFIX
+            + Character.toString(Character.MAX_CODE_POINT).repeat(29)
+            + Character.MAX_VALUE;
+
     private static final Pattern RESERVED_PREFIX = Pattern.compile("~[a-z]+:");
     private static final Pattern VISITOR = Pattern.compile(Relation.VISITOR_PREFIX + "[!-~]+");
 
     private Ids() {}
+
+    /** Returns whether an id is reserved for visitors. {@code null} is not. */
+    public static boolean isVisitor(String user) {
+        return user != null && user.startsWith(Relation.VISITOR_PREFIX);
+    }
 
     /**
      * Validates a post or account id supplied by a client.
@@ -60,9 +70,7 @@ public final class Ids {
      * refer to any user.
      */
     public static String checkAccountOrVisitor(String what, String id) {
-        return id.startsWith(Relation.VISITOR_PREFIX) && VISITOR.matcher(id).matches()
-                ? check(what, id)
-                : checkUnreserved(what, id);
+        return isVisitor(id) && VISITOR.matcher(id).matches() ? check(what, id) : checkUnreserved(what, id);
     }
 
     /**

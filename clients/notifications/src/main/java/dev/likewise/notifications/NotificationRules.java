@@ -1,5 +1,6 @@
 package dev.likewise.notifications;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
@@ -280,7 +281,7 @@ public final class NotificationRules {
         row.dueMillis = row.expiresAtMillis;
         if (message != null) {
             message.counts.merge(type, 1L, Long::sum);
-            if (!activity.actor().startsWith(Relation.VISITOR_PREFIX)) {
+            if (!Ids.isVisitor(activity.actor())) {
                 message.entries.add(0, row.entry());
                 message.entries.sort(
                         Comparator.comparingLong(Message.Entry::order).reversed());

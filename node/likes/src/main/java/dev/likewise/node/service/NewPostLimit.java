@@ -1,10 +1,10 @@
 package dev.likewise.node.service;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.ShedReason;
 import dev.likewise.node.config.NewPostSettings;
-import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class NewPostLimit {
         if (request.caller().delegated()) {
             byUser.accept(request.caller().user(), posts);
         }
-        if (VisitorTokens.isVisitor(request.caller().user())) {
+        if (Ids.isVisitor(request.caller().user())) {
             requireWithinBurst(posts, settings.totalPerMinute(), settings.totalPerMinute());
             try {
                 total.accept("visitors", posts);

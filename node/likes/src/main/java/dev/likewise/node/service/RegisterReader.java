@@ -1,6 +1,7 @@
 package dev.likewise.node.service;
 
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
@@ -14,7 +15,6 @@ import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.work.UnreadableRows;
@@ -230,12 +230,12 @@ public final class RegisterReader {
     public List<PresentElement> likersExcludingVisitors(Subject post, String after, int max) {
         List<PresentElement> page = elementsAfter(post, after, max);
         List<PresentElement> named = page.stream()
-                .takeWhile(liker -> !VisitorTokens.isVisitor(liker.element()))
+                .takeWhile(liker -> !Ids.isVisitor(liker.element()))
                 .toList();
         if (named.size() == page.size()) {
             return page;
         }
-        return Stream.concat(named.stream(), elementsAfter(post, VisitorTokens.LAST_ID, max - named.size()).stream())
+        return Stream.concat(named.stream(), elementsAfter(post, Ids.LAST_VISITOR, max - named.size()).stream())
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.service;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Relation.IdType;
@@ -9,7 +10,6 @@ import dev.likewise.node.config.AuthSettings.LikersVisibility;
 import dev.likewise.node.config.RelationDeclaration;
 import dev.likewise.node.host.Services;
 import dev.likewise.node.http.auth.Credentials;
-import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.replication.store.ElementRow;
@@ -94,7 +94,7 @@ public final class Visibility {
     private boolean lacksAccount(Caller caller, Relation relation, View view) {
         return (view == View.LIST || (view == View.MEMBERSHIP && !caller.has(LIKERS_SCOPE)))
                 && lists == LikersVisibility.USERS
-                && (caller.user() == null || VisitorTokens.isVisitor(caller.user()))
+                && (caller.user() == null || Ids.isVisitor(caller.user()))
                 && !readsAll(caller, relation);
     }
 

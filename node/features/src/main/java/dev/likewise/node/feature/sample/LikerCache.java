@@ -2,12 +2,12 @@ package dev.likewise.node.feature.sample;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
-import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.node.telemetry.CacheCounters;
 import dev.likewise.node.telemetry.MetricWriter;
@@ -187,9 +187,7 @@ final class LikerCache implements CountWatch, AutoCloseable {
             }
             if (relation == Relation.AUTHOR) {
                 likers.invalidateAuthor();
-            } else if (!key.isBase()
-                    && !VisitorTokens.isVisitor(key.element())
-                    && likers.apply(key.element(), before, after)) {
+            } else if (!key.isBase() && !Ids.isVisitor(key.element()) && likers.apply(key.element(), before, after)) {
                 reweigh(likers);
             }
         } else if (relation == followRelation.orElse(null)) {

@@ -1,10 +1,10 @@
 package dev.likewise.node.feature.sample;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
-import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.service.Blocks;
 import dev.likewise.node.service.RegisterReader;
 import dev.likewise.replication.proto.SampleQuery;
@@ -83,7 +83,7 @@ public final class Sampler {
                 return;
             }
             RegisterKey key = new RegisterKey(subject, user);
-            if (range.contains(key) && !VisitorTokens.isVisitor(user)) {
+            if (range.contains(key) && !Ids.isVisitor(user)) {
                 LwwRegister like = reader.register(key);
                 if (like.present()) {
                     add(found, Liker.followed(user, like.kind(), follows.users().indexOf(user)));

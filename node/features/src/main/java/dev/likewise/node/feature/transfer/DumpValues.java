@@ -111,7 +111,7 @@ public final class DumpValues {
             long edited = checkedEditTime(json.editedMillis());
             long rank = json.rank().orElse(1L);
             require(!author.isEmpty(), "user: missing");
-            require(!author.startsWith(Relation.VISITOR_PREFIX), "user: a visitor cannot write a comment");
+            require(!Ids.isVisitor(author), "user: a visitor cannot write a comment");
             require(replyTo.isEmpty() || !parent.isEmpty(), "reply_to: only a reply has one");
             require(
                     json.heldFor().isEmpty() || json.status() == CommentStatus.PENDING,

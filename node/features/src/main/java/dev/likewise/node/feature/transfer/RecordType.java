@@ -3,6 +3,7 @@ package dev.likewise.node.feature.transfer;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterChange;
 import dev.likewise.crdt.RegisterChange.Content;
 import dev.likewise.crdt.RegisterKey;
@@ -200,7 +201,7 @@ final class RecordType {
             throw new IllegalArgumentException(
                     "record_key: not an erasure proof (expected: user- or post-, and 32 hex digits)");
         }
-        if (relation == Relation.AUTHOR && user.startsWith(Relation.VISITOR_PREFIX)) {
+        if (relation == Relation.AUTHOR && Ids.isVisitor(user)) {
             throw new IllegalArgumentException("user: a visitor cannot be an author, because authors are public");
         }
         if (this == REPORTED_TEXT) {

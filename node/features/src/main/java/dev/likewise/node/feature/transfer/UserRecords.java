@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LwwRegister;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -123,7 +124,7 @@ record UserRecords(String user, SharedServices shared) {
 
     /** Whether the user, without any scope, could find an actor in their own list of a relation. */
     private boolean isListed(Relation relation, String actor) {
-        return !actor.startsWith(Relation.VISITOR_PREFIX)
+        return !Ids.isVisitor(actor)
                 && shared.visibility().allows(new Caller(user, Set.of(), false), relation, Visibility.View.LIST);
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.feature.visitors;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.RateSettings;
@@ -50,7 +51,7 @@ final class VisitorRoute implements Route {
         Instant now = services.clock().instant();
         Optional<String> solvedVisitor = solvedVisitor(request, tokens, now);
         String caller = request.caller().user();
-        boolean isRenewal = VisitorTokens.isVisitor(caller);
+        boolean isRenewal = Ids.isVisitor(caller);
         VisitorTokens.Issued issued =
                 tokens.issue(isRenewal ? caller : newVisitor(request, tokens, solvedVisitor, now), now);
         events.count(isRenewal ? VisitorEvent.RENEWED : VisitorEvent.NEW);

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.budget.Client;
@@ -113,7 +114,7 @@ public final class AuditLog {
 
     /** Anybody can become a visitor. */
     private Refusals refusalsOf(Caller caller) {
-        return caller.user() == null || VisitorTokens.isVisitor(caller.user()) ? ofStrangers : ofUsers;
+        return caller.user() == null || Ids.isVisitor(caller.user()) ? ofStrangers : ofUsers;
     }
 
     /** Records a signed token that is not valid. */

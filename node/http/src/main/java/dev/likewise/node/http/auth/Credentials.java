@@ -1,5 +1,6 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.ErrorCode;
 import dev.likewise.node.api.Requester;
 import dev.likewise.node.api.ServiceException;
@@ -89,7 +90,7 @@ public interface Credentials extends Authenticator {
      */
     default String requireAccount(Request request) {
         String user = requireUser(request);
-        if (VisitorTokens.isVisitor(user)) {
+        if (Ids.isVisitor(user)) {
             throw new HttpException(
                             ErrorCode.INSUFFICIENT_SCOPE, "the user is a visitor (expected: a user with an account)")
                     .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");

@@ -7,6 +7,7 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.ServiceException;
 import dev.likewise.node.config.AuthSettings.VisitorSettings;
@@ -39,11 +40,6 @@ import java.util.stream.Stream;
  */
 public final class VisitorTokens {
     private static final Duration LIFETIME = Duration.ofDays(365);
-
-    /** The greatest id that is reserved for visitors: the highest possible 128 bytes of UTF-8 with their prefix. */
-    public static final String LAST_ID = Relation.VISITOR_PREFIX
-            + Character.toString(Character.MAX_CODE_POINT).repeat(29)
-            + Character.MAX_VALUE;
 
     private static final JWSHeader TOKEN = header("visitor+jwt");
     private static final JWSHeader CHALLENGE = header("work+jwt");
@@ -159,11 +155,6 @@ public final class VisitorTokens {
         }
     }
 
-    /** Whether an id is reserved for visitors. {@code null} is not. */
-    public static boolean isVisitor(String user) {
-        return user != null && user.startsWith(Relation.VISITOR_PREFIX);
-    }
-
     /** Whether a token has the header of a visitor token. This does not check the signature. */
     static boolean isToken(String token) {
         return token.startsWith(TOKEN_PREFIX);
@@ -270,7 +261,7 @@ public final class VisitorTokens {
     /** Validates the subject, because even a stolen visitor key must not yield a token for an account. */
     private static Caller caller(JWTClaimsSet claims) throws RejectedToken {
         String visitor = claims.getSubject();
-        if (!isVisitor(visitor) || !visitor.matches("[!-~]{1,64}") || claims.getExpirationTime() == null) {
+        if (!Ids.isVisitor(visitor) || !visitor.matches("[!-~]{1,64}") || claims.getExpirationTime() == null) {
             throw RejectedToken.of("the token names no visitor, or never expires");
         }
         return new Caller(

@@ -63,14 +63,6 @@
     <test.quiet>true</test.quiet>
     <!-- The image that container tests run. -->
     <image>likewise</image>
-
-    <!--
-      Used by the profile `full`. Error Prone's defaults apply, with warnings as errors, except:
-      FutureReturnValueIgnored  every Netty write returns a future that the pipeline handles
-      MissingSummary            a one-line Javadoc may be only an @return or @param
-      StringSplitter            its remedy is Guava, which is not a dependency
-    -->
-    <errorprone.args>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</errorprone.args>
   </properties>
 
   <!-- What several modules use. A module states the versions of the libraries that only it uses. -->
@@ -592,20 +584,34 @@
           </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
+            <!-- As a dependency, Error Prone is loaded once. On the processor path, it would start cold in each module. -->
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.plexus</groupId>
+                <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                <!-- Maven 3.8 does not find the compiler in later versions. -->
+                <version>2.15.0</version>
+              </dependency>
+              <dependency>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>2.42.0</version>
+              </dependency>
+            </dependencies>
             <configuration>
-              <proc combine.self="override"/>
+              <compilerId>javac-with-errorprone</compilerId>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>${errorprone.args}</arg>
+                <arg>-XepDisableWarningsInGeneratedCode</arg>
+                <arg>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
+                <!-- Every Netty write returns a future that the pipeline handles. -->
+                <arg>-Xep:FutureReturnValueIgnored:OFF</arg>
+                <!-- A one-line Javadoc may be only an @return or @param. -->
+                <arg>-Xep:MissingSummary:OFF</arg>
+                <!-- Its remedy is Guava, which is not a dependency. -->
+                <arg>-Xep:StringSplitter:OFF</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>2.42.0</version>
-                </path>
-              </annotationProcessorPaths>
             </configuration>
           </plugin>
           <plugin>

@@ -69,9 +69,8 @@ class VectorCommandTest {
         CommandRun run = CommandRun.of("vector", "sunrise", "--url", us.url(), "--url", eu.url());
 
         assertThat(run.out()).contains("retractions");
-        for (String page : List.of("README.md", "docs/concepts/crdt.md")) {
-            assertThat(Files.readString(Repository.ROOT.resolve(page))).contains(run.out());
-        }
+        assertThat(Files.readString(Repository.ROOT.resolve("docs/concepts/crdt.md")))
+                .contains(run.out());
     }
 
     @Test

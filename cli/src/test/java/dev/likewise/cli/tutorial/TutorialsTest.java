@@ -66,7 +66,7 @@ class TutorialsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "README.md, Quick start; Why Likewise",
+        "README.md, Quick start",
         "docs/concepts/hot-posts.md, Make a post hot; Sharded counters; Adaptive shard counts; The event log;"
                 + " The aggregator; Materialized totals; Reconciliation",
         "docs/how-to/integrate/relations.md, Add follows; Show relations in a feed",

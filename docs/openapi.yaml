@@ -52,7 +52,7 @@ tags:
   - name: "Admin: cluster"
     description: Cluster membership and replication.
   - name: "Admin: cells"
-    description: The cell map and cell splits.
+    description: The cell map and cell splits. These operations are a preview, and may change in any release.
   - name: "Admin: data"
     description: Backups, imports, erasure and audits.
   - name: "Admin: fault injection"

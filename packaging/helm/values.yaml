@@ -6,7 +6,7 @@
 cluster: prod
 region: ""
 
-# The cell of these nodes (docs/concepts/cells.md). Leave it empty without cells.
+# The cell of these nodes. Leave it empty without cells. Cells and gateways are a preview (docs/concepts/cells.md).
 cell: ""
 
 gateway:

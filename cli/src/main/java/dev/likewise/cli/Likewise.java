@@ -231,7 +231,7 @@ public final class Likewise extends CommandGroup {
 
     @Command(
             name = "cells",
-            description = "Inspects and splits the cells among which the users are sharded.",
+            description = "Inspects and splits the cells among which the users are sharded (preview).",
             footer = {"", "Examples:", "  likewise cells list --admin a-eu:7080"})
     private static final class CellsGroup extends CommandGroup {}
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Guards the directory {@code simulations/compatibility}. */
 class FrozenFixturesTest {
-    /** Never change a digest. If a test of these fixtures fails, the code has broken a promise to users. */
+    /** Never change the digest of a final release. If a test of its fixtures fails, the code has broken a promise. */
     private static final Map<String, String> DIGESTS =
             Map.of("1.0", "14c0f722bcd8566b315762f7d0c791b08020096d54ee5e43d2a8965d146557c3");
 

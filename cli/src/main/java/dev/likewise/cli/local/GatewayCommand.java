@@ -27,7 +27,7 @@ import picocli.CommandLine.Unmatched;
         customSynopsis = "likewise gateway --region R --cell-url CELL=URL... [--http H:P] [--admin H:P]%n"
                 + "                 [--config FILE] [--SETTING VALUE]...",
         description = {
-            "Serves clients in front of several cells, until Ctrl-C. Holds no data.",
+            "Serves clients in front of several cells, until Ctrl-C (preview). Holds no data.",
             "Prints 'ready' when it accepts requests.",
             "",
             "  --region R               its region, like us; it prefers the nodes there",

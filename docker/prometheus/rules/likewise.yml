@@ -2,7 +2,7 @@
 # Severities, texts, thresholds and `for` durations are declared in Alert.java, which also drives the console and
 # `likewise status`. AlertRulesTest fails if this file differs from it.
 #
-# One cause raises one alert, without any inhibition rules in Alertmanager (ADR 0078):
+# One cause raises one alert, without any inhibition rules in Alertmanager (ADR 0032):
 # - An alert about a consequence ends with `unless` its cause.
 # - An alert whose cause many nodes share selects the worst of them with `topk`. Its summary names that node, but it
 #   clears the label with `instance: ""`, so that it remains the same alert when another node becomes the worst.

@@ -3,7 +3,7 @@ package dev.likewise.crdt;
 import java.util.HexFormat;
 
 /**
- * The identity of a cluster's data (ADR 0047). Unlike the cluster's name, it is not a setting: it is created when the
+ * The identity of a cluster's data (ADR 0074). Unlike the cluster's name, it is not a setting: it is created when the
  * cluster is founded or restored from a backup, and every node that joins inherits it. It is not a secret.
  *
  * @param value a hash of the id of the cluster's founder; 0 for {@link #NONE}

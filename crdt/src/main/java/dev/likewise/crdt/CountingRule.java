@@ -18,7 +18,7 @@ import java.util.Optional;
  *   <li>Hence, once all replicas hold the same registers, the entries sum to the number of present registers.
  * </ol>
  *
- * <p>The same holds for each kind separately, because each kind has its own credits and counter entries (ADR 0033).
+ * <p>The same holds for each kind separately, because each kind has its own credits and counter entries (ADR 0001).
  */
 public final class CountingRule {
     private CountingRule() {}

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  *
  * <p>A replica counts each kind of register, such as a reaction, in a separate counter entry. The entry for kind 0 has
  * the replica's id, and any other entry has the id {@code region/node/incarnation#kind}; see {@link #forKind}. Such ids
- * name credits and counter entries, but never a peer (ADR 0033).
+ * name credits and counter entries, but never a peer (ADR 0001).
  */
 public final class ReplicaId implements Comparable<ReplicaId> {
     private static final Pattern FORM = Pattern.compile("([a-z0-9-]{1,32})/([a-z0-9-]{1,32})/([a-z0-9]{1,32})");

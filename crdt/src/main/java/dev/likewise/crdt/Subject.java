@@ -52,7 +52,7 @@ public record Subject(Relation relation, String id) implements Comparable<Subjec
 
     /**
      * Returns a subject that belongs to a comment. Its id begins with the post, so that the subjects of one discussion
-     * are adjacent in the store, and share the post's shards and cell (ADR 0081).
+     * are adjacent in the store, and share the post's shards and cell (ADR 0037).
      */
     public static Subject ofComment(Relation relation, String post, String comment) {
         return new Subject(relation, post + SEPARATOR + comment);

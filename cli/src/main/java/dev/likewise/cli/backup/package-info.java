@@ -1,2 +1,2 @@
-/** Copies backups from nodes to a directory or a bucket, lists them, and deletes expired ones (ADR 0066 and 0075). */
+/** Copies backups from nodes to a directory or a bucket, lists them, and deletes expired ones (ADR 0066). */
 package dev.likewise.cli.backup;

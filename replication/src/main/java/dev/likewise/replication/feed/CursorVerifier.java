@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 
 /**
  * Compares a cursor with the logs of this node, to detect that its consumer has read writes that no longer exist (ADR
- * 0045). Methods block on disk I/O.
+ * 0035). Methods block on disk I/O.
  */
 final class CursorVerifier {
     /** What this node knows about the delta at a mark. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /**
  * The part of a cursor that records what a consumer may have read from a node's own logs, and that no other node is
  * known to have. If that node's disk is rolled back, no peer notices the loss of these deltas, so the marks are the
- * only evidence (ADR 0045). They can be ahead of the position at which the consumer resumes, because exports and counts
+ * only evidence (ADR 0035). They can be ahead of the position at which the consumer resumes, because exports and counts
  * are read from the current state. Immutable.
  *
  * @param byOrigin the marks, by the hash of the replica that served the consumer

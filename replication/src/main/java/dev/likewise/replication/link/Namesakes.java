@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * Keeps one member for each name. The process that has a link keeps the name, and retires the other members with that
  * name once they stay silent, as happens after a lost disk. A node that is retired by mistake is rebuilt, and recovers
- * its writes. See ADR 0022.
+ * its writes. See ADR 0074.
  */
 final class Namesakes {
     private final Links links;

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides from its {@link Encounters} how a retired replica continues, and what an operator has to resolve (ADR 0055).
+ * Decides from its {@link Encounters} how a retired replica continues, and what an operator has to resolve (ADR 0074).
  *
  * <p>A node gives up its store in two phases. It first retires itself and says so in its Hellos, and then waits until a
  * <i>donor</i> responds to such a Hello: a member that is complete, serving and not retired, and that has verified its

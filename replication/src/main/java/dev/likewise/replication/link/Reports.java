@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /**
  * The periodic status reports on one link. A report contains only the values that have changed since the last report
- * that the peer acknowledged. The values are absolute, so a lost report only causes a delay. See ADR 0005.
+ * that the peer acknowledged. The values are absolute, so a lost report only causes a delay.
  */
 final class Reports {
     private Reports() {}

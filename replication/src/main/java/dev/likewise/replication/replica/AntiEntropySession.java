@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 /**
  * One anti-entropy session, which compares a range of subjects on two replicas while both keep accepting writes.
  *
- * <p>The replicas first agree on a cut through the delta logs (ADR 0044). The initiator opens a read snapshot and sends
+ * <p>The replicas first agree on a cut through the delta logs (ADR 0057). The initiator opens a read snapshot and sends
  * its applied vector. The responder waits until it has applied as much, opens its own read snapshot, and returns that
  * vector as the cut, to which the initiator rolls its snapshot forward. Both sides then send a hash of each bucket of
  * registers. If some hashes differ, both send the registers of a few of those buckets, and each merges what it lacks.

@@ -104,7 +104,7 @@ final class RegisterScan {
         return dropping.isPresent() && dropping.get().hasMoved(key);
     }
 
-    /** Nothing else could replace such a row, and an audit cannot repair the count while it exists (ADR 0041). */
+    /** Nothing else could replace such a row, and an audit cannot repair the count while it exists (ADR 0056). */
     private void dropUnreadable(StepState step, UnreadableRow row) {
         row.key().filter(this::hasMoved).ifPresent(key -> {
             step.load(List.of(key));

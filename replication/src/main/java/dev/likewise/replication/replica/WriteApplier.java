@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Applies local writes: stamps each with the time at which its user made it, and replaces the register if that is newer.
- * The time is the one that the tap states, or else follows from its age, or else is that of its arrival (ADR 0061).
+ * The time is the one that the tap states, or else follows from its age, or else is that of its arrival (ADR 0015).
  *
  * <p>Invariants: the stamps of local writes increase for each key. No stamp is at or below the purge horizon, because
  * another replica may still hold a newer unlike that has been purged here. A recovered write that replaces a register
@@ -197,7 +197,7 @@ final class WriteApplier {
             return isAfterFutureTap(tap, time) ? new Stamp(earliestTime(tap, old, floor, now), self) : Stamp.NEVER;
         }
         HybridTimestamp stated = rules.statedTime(HybridTimestamp.of(tap.statedMicros(), tap.present() ? 0 : 1), now);
-        // The session may contain a newer tap that has not arrived here yet; see ADR 0011.
+        // The session may contain a newer tap that has not arrived here yet; see ADR 0015.
         boolean isSuperseded =
                 tap.session().compareTo(stated) >= 0 && tap.session().compareTo(plausible) <= 0;
         return isSuperseded ? Stamp.NEVER : new Stamp(stated, self);
@@ -225,7 +225,7 @@ final class WriteApplier {
         // The time directly after a tap is reserved for settling it (ADR 0026).
         tapped = HybridTimestamp.max(
                 tapped, HybridTimestamp.min(tap.predecessor(), limit).next().next());
-        // The session may contain a newer tap that has not arrived here yet; see ADR 0011.
+        // The session may contain a newer tap that has not arrived here yet; see ADR 0015.
         boolean afterSession = session.equals(HybridTimestamp.ZERO) || tapped.compareTo(session) > 0;
         return afterSession ? new Stamp(HybridTimestamp.max(tapped, floor), self) : Stamp.NEVER;
     }

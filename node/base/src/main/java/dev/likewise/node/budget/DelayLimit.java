@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the length of a queue so that its delay stays near a target, but only while the queue is overloaded (ADR
- * 0043). The queue is served in rounds, which its consumer reports to {@link #observe}.
+ * 0040). The queue is served in rounds, which its consumer reports to {@link #observe}.
  *
  * <p>As in CoDel, overload is a <em>standing</em> queue: one whose delay exceeds the target for a whole interval. Two
  * further conditions keep a slow machine from looking overloaded. A {@linkplain #SHORT_QUEUE short queue} never counts,

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * A private certificate authority for the nodes of a cluster, stored as {@code ca.pem} and {@code ca.key}. Java has no
- * API that creates certificates, so this runs the runtime's {@code keytool} (ADR 0072).
+ * API that creates certificates, so this runs the runtime's {@code keytool}. Bouncy Castle would add 10 MB to
+ * every package.
  *
  * <p>All methods block. The message of an {@link IOException} is meant for the operator.
  */

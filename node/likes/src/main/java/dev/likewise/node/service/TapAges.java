@@ -7,7 +7,7 @@ import dev.likewise.replication.replica.Input;
 import java.time.Clock;
 import java.util.Optional;
 
-/** Validates what a client says about when its user tapped (ADR 0061). Times are in milliseconds since 1970. */
+/** Validates what a client says about when its user tapped (ADR 0015). Times are in milliseconds since 1970. */
 public final class TapAges {
     private static final long AHEAD_MAX_MILLIS = Input.LocalWrite.STATED_AHEAD_MAX_MICROS / 1_000;
 

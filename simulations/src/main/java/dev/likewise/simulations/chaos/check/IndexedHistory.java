@@ -169,7 +169,7 @@ public final class IndexedHistory {
      * Returns a version as the response to its tap stated it. A node that rebuilds a damaged store recovers its
      * unreplicated writes with their timestamps, but under its new incarnation, which ends the version (ADR 0046). If
      * two nodes execute a tap that states its time, both copies have that timestamp, and the higher node's wins (ADR
-     * 0061).
+     * 0015).
      */
     String acknowledgedVersion(Pair pair, String version) {
         List<HistoryEvent.Tap> ofPair = taps.getOrDefault(pair, List.of());

@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 /**
  * Restores a backup, a quarantined store or the store of a stopped node into a data directory. The data becomes a new
  * cluster with an identity of its own, so an older or incomplete copy never speaks for the cluster that it came from
- * (ADR 0047). A damaged store is {@linkplain StoreRepair repaired}, unless it is a backup. Blocks on disk I/O and throws
- * {@link DiskException}. Not thread-safe.
+ * (ADR 0074). A damaged store is {@linkplain StoreRepair repaired}, unless it is a backup. Blocks on disk I/O and
+ * throws {@link DiskException}. Not thread-safe.
  *
  * <p>The data directory must be empty, or contain the source. In such a restore <i>in place</i>, the directory's store
  * moves into quarantine.

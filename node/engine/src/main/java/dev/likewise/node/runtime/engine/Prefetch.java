@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The rows that some work is going to read and that are not in memory. Loading them concurrently beforehand keeps the
  * disk out of the work itself. This is only a hint: the work still reads the store, so a row that is evicted again or
- * that fails to load costs time, but changes no result (ADR 0080).
+ * that fails to load costs time, but changes no result (ADR 0025).
  *
  * <p>Adding a row never blocks. Not thread-safe. Source: the prefetch stage of TigerBeetle's state machine.
  */

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link RegisterFilter} of a store, and its copy in the file {@code FILTER}, which spares a start from reading all
- * registers (ADR 0080). Thread-safe.
+ * registers (ADR 0025). Thread-safe.
  *
  * <p>The copy lists the table files whose keys it <em>covers</em>, each with its checksum. A start loads the copy and
  * adds the keys of all other table files. An outdated, foreign, damaged or missing copy therefore costs time, but never

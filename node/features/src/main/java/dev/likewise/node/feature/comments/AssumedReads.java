@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The reads of one attempt of a request, on a node whose cell has only some of the users (ADR 0081).
+ * The reads of one attempt of a request, on a node whose cell has only some of the users (ADR 0037).
  *
  * <p>A discussion lies in its post's cell, but it depends on registers in the cells of its users, such as blocks. Such a
  * register is either known, because the gateway has sent it, or its value is assumed and its key recorded. The caller

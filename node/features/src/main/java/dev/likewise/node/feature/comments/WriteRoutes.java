@@ -51,7 +51,7 @@ public final class WriteRoutes {
 
     /**
      * A user's id keeps its time if that is at most this old. It covers the retries of a client that fails over, which
-     * then get the same id even across a network partition (ADR 0077).
+     * then get the same id even across a network partition (ADR 0034).
      */
     private static final long ID_AGE_MAX_MILLIS = 60_000;
 

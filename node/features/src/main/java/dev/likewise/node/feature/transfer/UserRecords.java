@@ -26,7 +26,7 @@ import java.util.Set;
  * must remove, and their fields follow from the {@link Relation} schema, so a new relation needs no change here.
  *
  * <p>A record has what the user has written, and of other people's writes only what the API would show that user (ADR
- * 0077). May block on disk reads.
+ * 0062). May block on disk reads.
  */
 record UserRecords(String user, SharedServices shared) {
     /**

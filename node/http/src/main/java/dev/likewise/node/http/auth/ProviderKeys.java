@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current keys of the identity provider (ADR 0059). They are fetched periodically, and whenever a token names an
+ * The current keys of the identity provider (ADR 0060). They are fetched periodically, and whenever a token names an
  * unknown key, but at most twice in five seconds. The latest set that the provider has published replaces all earlier
  * ones, and stays in use while fetching fails, also across restarts.
  *

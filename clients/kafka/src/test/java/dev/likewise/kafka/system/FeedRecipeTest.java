@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows "Read a feed without asking every cell" in {@code docs/how-to/operate/sizing.md}, with two cells. */
+/** Follows "Read a feed without asking every cell" in {@code docs/reference/cells.md}, with two cells. */
 @Slow
 @Tag("exclusive")
 class FeedRecipeTest {

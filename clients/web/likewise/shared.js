@@ -52,7 +52,7 @@ export const pause = (internals, ms) => new Promise((resolve) => internals.optio
 
 /**
  * A state that a user toggles at a URL of its own: the like of a comment, or a relation. Its taps follow
- * the rules in docs/reference/client-rules.md: one at a time, each with its own idempotency key, and
+ * the rules in docs/how-to/integrate/other-languages.md: one at a time, each with its own idempotency key, and
  * retries carry their age.
  */
 export class Toggle {

@@ -20,8 +20,8 @@ import java.util.function.Function;
 
 /**
  * Repeats one request until a node accepts or rejects it, or time runs out. It follows the rules for clients in
- * {@code docs/reference/client-rules.md}. Its steps run on different threads, but one after another. Only the
- * deadline runs concurrently, and the lock guards what it reads.
+ * {@code docs/how-to/integrate/other-languages.md}. Its steps run on different threads, but one after another. Only
+ * the deadline runs concurrently, and the lock guards what it reads.
  */
 final class Call<T> {
     private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);

@@ -1,6 +1,6 @@
 /**
  * The Redis protocol, for trusted back ends: a key is a post, and the members of its set are users. See
- * {@code docs/reference/redis-commands.md}.
+ * {@code docs/how-to/integrate/redis.md}.
  *
  * <pre>
  * socket - CommandQueue - RedisConnection - RedisWrites, Queries, Handshake or Subscriber - Replies - socket

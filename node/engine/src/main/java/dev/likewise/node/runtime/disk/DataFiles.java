@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,13 +71,6 @@ public final class DataFiles {
         } catch (StoreRejectedException e) {
             throw DiskException.rejected(e.getMessage());
         }
-    }
-
-    /** Returns a file's modification time, in millisecond precision. */
-    Instant writtenAt(String name) {
-        return get(() -> Files.getLastModifiedTime(dir.resolve(Files.exists(dir.resolve(name)) ? name : name + SPARE))
-                .toInstant()
-                .truncatedTo(ChronoUnit.MILLIS));
     }
 
     /** Returns the parent directory of all quarantined stores. */

@@ -97,11 +97,6 @@ final class Keys {
         return out.u16(shard);
     }
 
-    /** The prefix of all keys of one relation among the registers or the counters of one shard. */
-    static ByteWriter relation(ByteWriter out, int shard, Relation relation) {
-        return relation(shard(out, shard), relation);
-    }
-
     /** A relation is its id, followed by its zero-terminated name if several relations share that id. */
     private static ByteWriter relation(ByteWriter out, Relation relation) {
         out.u8(relation.id());

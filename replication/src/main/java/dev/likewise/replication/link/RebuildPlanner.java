@@ -175,7 +175,7 @@ final class RebuildPlanner {
     MembershipStatus membershipStatus(NodeSummary own, boolean isAccepted, boolean isNameTaken) {
         List<ReplicaId> damagedMembers = encounters
                 .peers()
-                .filter(peer -> peer.isDamaged() && own.continues(peer) && !peer.isCopyOf(own))
+                .filter(peer -> isDamagedMember(own, peer))
                 .map(NodeSummary::id)
                 .distinct()
                 .toList();
@@ -189,6 +189,11 @@ final class RebuildPlanner {
                         .filter(member -> !links.peers().contains(member) && !damagedMembers.contains(member))
                         .toList();
         return new MembershipStatus(obstacle, awaited, conflicts, donors(own), damagedMembers);
+    }
+
+    /** Whether a peer has a damaged store of this cluster, or of one that it has replaced, and is not a copy. */
+    private static boolean isDamagedMember(NodeSummary own, NodeSummary peer) {
+        return peer.isDamaged() && own.continues(peer) && !peer.isCopyOf(own);
     }
 
     private Obstacle obstacle(NodeSummary own, boolean isAccepted, List<Conflict> conflicts) {
@@ -234,10 +239,7 @@ final class RebuildPlanner {
         return encounters
                 .all()
                 .filter(met -> met.peer().state() != State.RETIRED)
-                .filter(met -> !(met.peer().isDamaged()
-                        && own.continues(met.peer())
-                        && !met.peer().isCopyOf(own)
-                        && !met.peer().hasPurgedBeyond(own)))
+                .filter(met -> !isDamagedMember(own, met.peer()) || met.peer().hasPurgedBeyond(own))
                 .filter(met -> {
                     Set<Fact> facts = own.factsAbout(met.peer());
                     return DecisionTable.decide(

@@ -138,10 +138,11 @@ public final class Fingerprint {
                 .findFirst()
                 .orElse(0);
         Destinations destinations = Destinations.of(folded, links);
+        boolean hasPrice = CURRENCIES.containsSome(folded);
         boolean isCommercial = !links.isEmpty()
-                || CURRENCIES.containsSome(folded)
+                || hasPrice
                 || (DIGITS.containsSome(folded) && CONTACT.matcher(folded).find());
-        boolean isAdvertisement = (!destinations.isEmpty() || CURRENCIES.containsSome(folded))
+        boolean isAdvertisement = (!destinations.isEmpty() || hasPrice)
                 && OTHERS.deleteFrom(LINK.matcher(folded).replaceAll(""))
                                 .codePoints()
                                 .map(Fingerprint::weight)

@@ -82,7 +82,7 @@ record MembershipChecks(
                 : cause + " Only if both sides serve the same users, choose the side to keep, and run"
                         + " 'likewise cluster join' with its id on each node of the other side.";
         List<Step> steps = joinStep(all.stream()).stream().toList();
-        return all.stream().anyMatch(conflict -> conflict.isSerious())
+        return all.stream().anyMatch(Conflict::isSerious)
                 ? Alert.CLUSTER_CONFLICT.issue(List.of(node), detail, steps, node)
                 : Notice.STRANGER.issue(node, detail, steps);
     }

@@ -44,6 +44,9 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class DataFiles {
+    /** The marker that records which erased IDs have been removed from the store's files. */
+    public static final String SCRUBBED = "scrubbed";
+
     static final String UNSENT = "unsent";
     static final String DAMAGED = "damaged";
     static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
@@ -114,7 +117,7 @@ public final class DataFiles {
 
     /** Deletes the markers that describe a store which has been replaced. */
     void forgetStore() {
-        List.of(DAMAGED, JOINING, Rebootstrap.FILE, "scrubbed").forEach(this::delete);
+        List.of(DAMAGED, JOINING, Rebootstrap.FILE, SCRUBBED).forEach(this::delete);
     }
 
     /** Returns the names of the quarantined stores that were damaged. */

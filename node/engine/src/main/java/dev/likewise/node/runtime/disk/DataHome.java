@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataHome {
     private static final Logger LOG = LoggerFactory.getLogger(DataHome.class);
+    private static final String STAND_IN = "stand-in";
 
     private final NodeConfig config;
     private final StoreSettings options;
@@ -242,7 +243,7 @@ public final class DataHome {
     }
 
     private Path standIn() {
-        return config.data().resolve("stand-in");
+        return config.data().resolve(STAND_IN);
     }
 
     private RocksNodeStore openStandIn(String damage) throws IOException {
@@ -279,7 +280,7 @@ public final class DataHome {
 
     /** Throws {@link DiskException} if a node is running in a data directory. */
     static void requireUnused(Path data) throws IOException {
-        for (Path dir : List.of(data, data.resolve("stand-in"))) {
+        for (Path dir : List.of(data, data.resolve(STAND_IN))) {
             if (FileLocks.isLocked(dir.resolve("db").resolve("LOCK"))) {
                 throw DiskException.rejected("data: " + dir.resolve("db")
                         + " is in use by another process: stop it, or use another data directory");

@@ -133,9 +133,10 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 sentences.add("It is damaged, and the disk may fail again.");
                 steps.add(check.diskErrorStep());
             }
-            if (withheld(dir) > 0) {
+            long withheld = withheld(dir);
+            if (withheld > 0) {
                 sentences.add("Old writes that were withheld, because users have probably removed them since: "
-                        + withheld(dir) + ".");
+                        + withheld + ".");
             }
             sentences.addAll(omissions);
             steps.addAll(remedy(name, check));
@@ -277,7 +278,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                 .filter(any -> damage.isEmpty())
                 .ifPresent(damage::addAll);
         if (damage.isEmpty()) {
-            recover(dir, dir, new Salvage.Result(List.of(), true, true, true), List.of());
+            recover(dir, dir, Salvage.Result.INTACT, List.of());
         } else {
             new DataFiles(dir).write(DataFiles.DAMAGED, damage);
             try {

@@ -226,8 +226,7 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
 
     @Override
     public Map<Subject, PnVector> storedEntriesUnder(Relation relation, String post) {
-        // No comment has an id that sorts before this one.
-        Subject start = Subject.ofComment(relation, post, " ");
+        Subject start = Subject.ofComment(relation, post, Ids.FIRST);
         return fromShardsOf(start, shard -> countersAfter(start, shard))
                 .flatMap(List::stream)
                 .collect(Collectors.toMap(SubjectCounter::subject, SubjectCounter::counterEntries, PnVector::sum));

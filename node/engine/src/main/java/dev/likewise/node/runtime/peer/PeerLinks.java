@@ -297,9 +297,7 @@ public final class PeerLinks implements Retirements, Monitored {
 
     @Override
     public CompletableFuture<ReplicaId> join(ClusterId cluster, boolean force, boolean dryRun) {
-        return command(response -> {
-            response.complete(gossip.join(clock.get(), cluster, force, dryRun));
-        });
+        return command(response -> response.complete(gossip.join(clock.get(), cluster, force, dryRun)));
     }
 
     /** Runs an operator's command on the event loop. */

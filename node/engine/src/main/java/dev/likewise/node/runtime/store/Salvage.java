@@ -27,6 +27,9 @@ public final class Salvage {
      * @param hasCounters the same for the counters
      */
     public record Result(List<String> lostRecords, boolean hasRegisters, boolean hasIndex, boolean hasCounters) {
+        /** Describes an undamaged store, which needs no copy. */
+        public static final Result INTACT = new Result(List.of(), true, true, true);
+
         /** Whether the index knows better than the registers which of them are present. */
         public boolean needsIndex() {
             return hasIndex && !hasRegisters;

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Scrubber {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
-    private static final String FILE = "scrubbed";
+    private static final String FILE = DataFiles.SCRUBBED;
     private static final int PAGE = 1_000;
     private static final long RETRY_MICROS = TimeUnit.HOURS.toMicros(1);
 

@@ -47,7 +47,7 @@ public final class MemberTable {
 
     /**
      * Returns the table of a new cluster that starts with a copy of this one's data. All earlier members are retired,
-     * and lose their addresses, at which the new cluster has met nobody.
+     * and lose their addresses, because the new cluster has not contacted any of them.
      */
     public MemberTable foundedBy(ReplicaId founder) {
         NavigableMap<ReplicaId, ClusterMember> former = new TreeMap<>(members);

@@ -44,8 +44,9 @@ public record RegisterChange(
     }
 
     /**
-     * The users whom a like or a comment concerns. These ids are not part of the register: the node looks them up when the line is
-     * read. Each is empty if it does not apply, if the node does not know it, or if that comment is deleted.
+     * The users whom a like or a comment concerns. These ids are not part of the register: the node looks them up
+     * when the line is read. Each is empty if it does not apply, if the node does not know it, or if that comment is
+     * deleted.
      *
      * @param postAuthor for a comment, a reply, or a like of either or of a post
      * @param parentAuthor for a reply, the author of its top-level comment

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * The forward proxy that the environment selects for a server other than a node. It follows the common convention:
  * {@code https_proxy} or {@code http_proxy} by the server's scheme, unless {@code no_proxy} lists the host, with or
- * without its port, one of its domains, or a block that contains its literal address. Lower-case names win over upper-case ones. Loopback addresses never use a proxy.
+ * without its port, one of its domains, or a block that contains its literal address. Lower-case names win over
+ * upper-case ones. Loopback addresses never use a proxy.
  *
  * @param credentials {@code user:password} from the proxy's URL
  */

@@ -81,7 +81,7 @@ public final class Gossip {
     /** Whether a peer has sent a report after its Hello, which shows that it has accepted this process. */
     private boolean isAccepted;
 
-    /** Whether this node has stopped trying, because it would otherwise take over when its namesake next restarts. */
+    /** Whether this node has stopped dialing, so that it does not take the name when its holder next restarts. */
     private boolean isNameTaken;
 
     private String health = "";
@@ -258,7 +258,7 @@ public final class Gossip {
         }
         Lineage lineage = learnFrom(now, peer);
         if (lineage == Lineage.SAME && !peer.id().equals(self)) {
-            region.greeted(now, peer.id(), hello.getServing());
+            region.helloReceived(now, peer.id(), hello.getServing());
         }
         // The cell map may have retired this node, which closes all connections.
         if (links.get(link.id).isPresent()) {
@@ -739,8 +739,8 @@ public final class Gossip {
         if (!isRetired()) {
             if (formerAddresses.stream().anyMatch(this::isOwn)
                     && !own().runsOf(self).isDetached()) {
-                // It was reverted in place. A peer that knows more of its past would take this one's peers for a
-                // copy's.
+                // The store was reverted in place. Without a claim, a member that knows a later run of this replica
+                // would conclude that this node's peers have accepted a copy.
                 members.claim(own(), wallTime(now));
             }
             planner.begin(reason);
@@ -758,8 +758,9 @@ public final class Gossip {
     }
 
     /**
-     * Ends a {@linkplain MembershipStatus.Conflict conflict} at an operator's request, by retiring this replica in order to join
-     * the other side. If the donor disappears before it has offered a snapshot, the node stays on its own side.
+     * Ends a {@linkplain MembershipStatus.Conflict conflict} at an operator's request, by retiring this replica in
+     * order to join the other side. If the donor disappears before it has offered a snapshot, the node stays on its own
+     * side.
      *
      * @param force whether to accept a donor that {@linkplain MembershipStatus.Conflict#undoesRemovals undoes removals}
      * @param dryRun whether to change nothing

@@ -10,8 +10,8 @@ import java.util.List;
  * @param obstacle what keeps the node itself from being a full member
  * @param awaited the unreachable members that could remove the obstacle by providing a snapshot
  * @param conflicts the nodes that it has met recently, and with which only an operator can merge it
- * @param donors if the node is retired or damaged, the members in sight that it can copy once they offer a snapshot
- * @param damaged the nodes in sight with a damaged store of this cluster, or of one that it has replaced
+ * @param donors if the node is retired or damaged, the reachable members that it can copy once they offer a snapshot
+ * @param damaged the reachable nodes with a damaged store of this cluster, or of one that it has replaced
  */
 public record MembershipStatus(
         Obstacle obstacle,
@@ -65,7 +65,7 @@ public record MembershipStatus(
             PEER_IS_COPY,
             /** The same is true of this node. */
             OWN_IS_COPY,
-            /** Each has gone on without the other. */
+            /** Each has changes that the other can no longer receive. */
             DIVERGED
         }
 

@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Which disks hold a write when it is acknowledged, from the weakest promise to the strongest. As a value of the setting
- * {@code acks}, a {@linkplain #isStrict strict} level fails a write rather than acknowledging it with a weaker one.
+ * Which disks hold a write when it is acknowledged, from the weakest guarantee to the strongest. As a value of the
+ * setting {@code acks}, a {@linkplain #isStrict strict} level fails a write rather than acknowledging it with a weaker
+ * one.
  */
 public enum Durability {
     /** The disk of the node that accepted the write. */
@@ -26,7 +27,7 @@ public enum Durability {
         this.level = level;
     }
 
-    /** Decodes the result of {@link #toWire}. A level of a newer version promises nothing to this one. */
+    /** Decodes the result of {@link #toWire}. An unknown level of a newer version reads as {@link #NODE}. */
     public static Durability of(DurabilityLevel level) {
         return switch (level) {
             case DURABILITY_LEVEL_NODE, UNRECOGNIZED -> NODE;

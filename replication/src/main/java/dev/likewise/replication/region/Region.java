@@ -320,7 +320,8 @@ public final class Region {
     }
 
     /**
-     * Handles a durable step of one shard before its messages are sent. {@link Host#respond} or {@link Host#fail} follows for its writes.
+     * Handles a durable step of one shard before its messages are sent. {@link Host#respond} or {@link Host#fail}
+     * follows for its writes.
      */
     public void durable(Now now, StepOutcome outcome) {
         Acks acks = shards.get(outcome.view().shard());
@@ -451,7 +452,7 @@ public final class Region {
                 current.add(
                         new SiblingStatus(sibling.id.toString(), sibling.lastReceived.getServing(), sibling.inSync));
             }
-            if (sibling.canBeHome(serving) && keepsPromise(sibling)) {
+            if (sibling.canBeHome(serving) && hasSufficientAcks(sibling)) {
                 nodes.add(sibling.id);
                 lags |= sibling.lastReceived.getReceiverLags();
             }
@@ -474,8 +475,8 @@ public final class Region {
         }
     }
 
-    /** A sibling's setting differs during a rolling restart, and its responses would pass for this node's. */
-    private boolean keepsPromise(Sibling sibling) {
+    /** During a rolling restart, a sibling may acknowledge forwarded writes at a weaker level than this node. */
+    private boolean hasSufficientAcks(Sibling sibling) {
         return !settings.acks().isStrict()
                 || !Durability.of(sibling.lastReceived.getAcks()).isWeakerThan(settings.acks());
     }
@@ -504,7 +505,7 @@ public final class Region {
      * Handles a Hello from this node's cell, even one that leads to no link. A node with a damaged store has no links,
      * but redials once per heartbeat.
      */
-    public void greeted(Now now, ReplicaId peer, boolean peerServes) {
+    public void helloReceived(Now now, ReplicaId peer, boolean peerServes) {
         if (peerServes && peer.isSiblingOf(self) && !siblings.containsKey(peer)) {
             servingUntil.put(peer, now.ticks() + 2 * settings.heartbeatMillis() + HELLO_SLACK_MILLIS);
         } else {

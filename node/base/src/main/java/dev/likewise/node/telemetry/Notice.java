@@ -22,7 +22,8 @@ public enum Notice {
             "{} has not reported its health",
             "It has just connected, or it runs a newer version. If this persists, open its own admin port.",
             "a-node-has-not-reported-its-health"),
-    STRANGER(Danger.SAFE, "{} is being dialed by another cluster or by a copy", "", "another-cluster-dials-this-one"),
+    DIALED_BY_OTHER_CLUSTER(
+            Danger.SAFE, "{} is being dialed by another cluster or by a copy", "", "another-cluster-dials-this-one"),
     DISK_REPLACED(
             Danger.UNKNOWN,
             "{} has a new disk, and its previous incarnation is still a member",

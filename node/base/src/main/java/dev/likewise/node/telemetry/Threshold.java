@@ -2,7 +2,7 @@ package dev.likewise.node.telemetry;
 
 import java.util.List;
 
-/** A number with which a check and the Prometheus rules of the listed alerts compare a measurement. */
+/** A number with which a check compares a measurement, as do the Prometheus rules of any listed alerts. */
 public enum Threshold {
     SINGLE_DISK_SHARE(0.01, Alert.DURABILITY_DEGRADED),
     FAILED_FORWARD_SHARE(0.01),

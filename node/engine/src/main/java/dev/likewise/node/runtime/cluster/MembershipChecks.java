@@ -76,7 +76,7 @@ record MembershipChecks(
                 "Cluster " + cluster() + " has diverged: this node and " + peers
                         + " each have changes that the other can no longer receive.";
         };
-        // A node cannot tell whether it is the stray one, so it never asks the other side to join it.
+        // A node cannot tell which side is the right one, so it never asks the other side to join it.
         String detail = all.stream().noneMatch(Conflict::mergeable)
                 ? cause
                 : cause + " Only if both sides serve the same users, choose the side to keep, and run"
@@ -84,7 +84,7 @@ record MembershipChecks(
         List<Step> steps = joinStep(all.stream()).stream().toList();
         return all.stream().anyMatch(Conflict::isSerious)
                 ? Alert.CLUSTER_CONFLICT.issue(List.of(node), detail, steps, node)
-                : Notice.STRANGER.issue(node, detail, steps);
+                : Notice.DIALED_BY_OTHER_CLUSTER.issue(node, detail, steps);
     }
 
     /** A joining node can restore its quarantined store instead of risking its removals. */

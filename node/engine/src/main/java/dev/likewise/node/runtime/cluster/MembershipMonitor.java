@@ -50,14 +50,14 @@ public record MembershipMonitor(Engine engine, ActiveStore store, Replicator rep
                 .or(status::reason)
                 .or(engine::notReady)
                 .map(reason -> membership.obstacle(reason).orElseGet(() -> notWritable(check, status, reason)))
-                .map(issue -> status.fault().equals(Optional.of(Fault.DISK_GONE)) && isFullyReplicated()
+                .map(issue -> status.fault().equals(Optional.of(Fault.DISK_GONE)) && hasTwoCurrentPeers()
                         ? issue.withImpact(Danger.SAFE, "The other nodes have all its writes.")
                         : issue)
                 .ifPresent(check::raise);
     }
 
     /** Returns whether at least two other nodes have all writes of this one. */
-    private boolean isFullyReplicated() {
+    private boolean hasTwoCurrentPeers() {
         return replicator.links().status().stream()
                         .filter(peer -> peer.isUp() && peer.lagDeltas() == 0)
                         .count()

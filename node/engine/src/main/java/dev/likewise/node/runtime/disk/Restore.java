@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 
 /**
  * Restores a backup, a quarantined store or the store of a stopped node into a data directory. The data becomes a new
- * cluster with an identity of its own, so an older or incomplete copy never speaks for the cluster that it came from
+ * cluster with an identity of its own, so an older or incomplete copy is never taken for the cluster that it came from
  * (ADR 0047). A damaged store is {@linkplain StoreRepair repaired}, unless it is a backup. Blocks on disk I/O and throws
  * {@link DiskException}. Not thread-safe.
  *
@@ -102,7 +102,7 @@ public final class Restore {
             throw notABackup(from, Trees.reason(e.getCause()));
         }
         if (!isInPlace) {
-            requireUnused(this.data);
+            requireEmpty(this.data);
         }
     }
 
@@ -130,7 +130,7 @@ public final class Restore {
      */
     public static Path downloadDirectory(Path data) {
         DataFiles files = new DataFiles(data);
-        requireUnused(files);
+        requireEmpty(files);
         return files.download();
     }
 
@@ -214,7 +214,7 @@ public final class Restore {
                 + " data is left, copy its 'db' into a new directory, and restore that directory");
     }
 
-    private static void requireUnused(DataFiles data) {
+    private static void requireEmpty(DataFiles data) {
         Path dir = data.dir();
         if (!Files.exists(dir)) {
             return;

@@ -313,7 +313,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
                         rows,
                         engine.store().shard(shard),
                         key -> !engine.members().cell().held().contains(key));
-                requireStored(resubmitAll(unsent, old, write -> screenDamage(write, rows, copy, report), report));
+                requireStored(resubmitAll(unsent, old, write -> isRecoverable(write, rows, copy, report), report));
                 if (unsent.hasLostRemovals()) {
                     new DataFiles(dir)
                             .write(QuarantinedStore.OWN_REMOVALS, List.of("Only this store has some removals."));
@@ -325,10 +325,10 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     }
 
     /**
-     * Returns whether to go on with a write of the old store. Removed writes reappear among damaged registers, so the
+     * Returns whether a write of the old store may be used. Removed writes reappear among damaged registers, so the
      * index must confirm each. If that is damaged too, none is offered for an import, which would override the horizon.
      */
-    private static boolean screenDamage(
+    private static boolean isRecoverable(
             LostWrites.LostWrite write, ShardReader old, Salvage.Result copy, WriteRecoveryReport report) {
         if (copy.hasRegisters() || !write.present()) {
             return true;
@@ -353,7 +353,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
     }
 
     private boolean resubmitAll(
-            LostWrites unsent, NodeStore old, Predicate<LostWrites.LostWrite> isCurrent, WriteRecoveryReport report)
+            LostWrites unsent, NodeStore old, Predicate<LostWrites.LostWrite> recoverable, WriteRecoveryReport report)
             throws InterruptedException {
         Screen screen = screens.apply(old);
         Batch batch = new Batch(report);
@@ -363,7 +363,7 @@ public final class WriteRecovery implements Monitored, AutoCloseable {
             }
             Function<LostWrites.LostWrite, Optional<LostWrites.LostWrite>> filter = screen.forNextBatch();
             for (LostWrites.LostWrite tap :
-                    taps.get().stream().filter(isCurrent).toList()) {
+                    taps.get().stream().filter(recoverable).toList()) {
                 Optional<LostWrites.LostWrite> left;
                 Optional<String> importLine;
                 try {

@@ -141,7 +141,7 @@ public final class NodeReads implements Reads, EventLog, IdempotencyRecords {
         return shard.counterEntries(subject);
     }
 
-    /** A node pays for each row, and so loads only the counts that are certain to be read. */
+    /** Each row may cost a disk read, so this loads only the counts that are certain to be read. */
     @Override
     public void prefetch(List<String> posts, Relation... relations) {
         if (!relations[0].isFlag()) {

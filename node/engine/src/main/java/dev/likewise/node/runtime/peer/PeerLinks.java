@@ -221,7 +221,7 @@ public final class PeerLinks implements Retirements, Monitored {
         status = board.map(gossip.status(), now.ticks());
         healthOfPeers = gossip.healthOfPeers();
         stability = gossip.stability();
-        updateStanding();
+        updateMembershipStatus();
         checkClock();
         droppedFrames = table.droppedFrames();
         if (status.stream().allMatch(PeerLinks::isCompared)) {
@@ -229,7 +229,7 @@ public final class PeerLinks implements Retirements, Monitored {
         }
     }
 
-    private void updateStanding() {
+    private void updateMembershipStatus() {
         MembershipStatus before = membership;
         membership = gossip.membershipStatus();
         if (membership.obstacle() != before.obstacle()) {
@@ -344,7 +344,7 @@ public final class PeerLinks implements Retirements, Monitored {
     public void storeDamaged(String reason) {
         onLoop(() -> {
             gossip.storeDamaged(clock.get(), reason);
-            updateStanding();
+            updateMembershipStatus();
         });
     }
 

@@ -62,7 +62,7 @@ public final class Gossip {
     private final Links links;
     private final Membership members;
     private final Encounters encounters;
-    private final Namesakes namesakes;
+    private final NameConflicts nameConflicts;
     private final RebuildPlanner planner;
 
     /** The addresses of this replica's previous run. Another process that responds there makes this one a copy. */
@@ -119,7 +119,7 @@ public final class Gossip {
         this.links = new Links(self);
         this.members = new Membership(self, addresses, members);
         this.encounters = new Encounters(settings);
-        this.namesakes = new Namesakes(links, encounters, settings.linkTimeoutMillis());
+        this.nameConflicts = new NameConflicts(links, encounters, settings.linkTimeoutMillis());
         this.planner = new RebuildPlanner(self, links, encounters);
         this.formerAddresses = members.get(self).gossip();
         if (!settings.peers().isEmpty() || !this.members.dialable().isEmpty()) {
@@ -283,7 +283,7 @@ public final class Gossip {
         Optional<Encounter> met = Optional.empty();
         if (lineage != Lineage.OTHER_CELL && peer.state() != State.EMPTY && !facts.contains(Fact.UNVERIFIED)) {
             met = Optional.of(encounters.met(peer, link, now.ticks()));
-            namesakes.addFacts(facts, own, met.get());
+            nameConflicts.addFacts(facts, own, met.get());
         }
         if (lineage == Lineage.OTHER_CLUSTER && !(own.isSoleFounder() && own.shouldJoin(peer))) {
             // It cannot reveal an unknown member. A node that is to join it must not purge, or it could not join.
@@ -585,7 +585,7 @@ public final class Gossip {
         updateMembers(now, members.table());
         encounters.expire(now.ticks());
         planner.tick(this::own);
-        namesakes.silent(self, members.table(), now.ticks()).forEach(namesake -> retire(now, namesake));
+        nameConflicts.membersToRetire(self, members.table(), now.ticks()).forEach(member -> retire(now, member));
         announceIfAllPeersContacted();
         for (Link link : List.copyOf(links.open())) {
             if (now.ticks() - link.lastReceivedTicks() >= settings.linkTimeoutMillis()) {

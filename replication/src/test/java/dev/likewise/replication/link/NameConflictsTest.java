@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** How a node treats the other members with its name. */
-class NamesakesTest {
+class NameConflictsTest {
     private static final ReplicaId PEER = TestNode.id("b");
     private static final ReplicaId PREVIOUS = ReplicaId.of("a", "n", "0");
     private static final ReplicaId SIBLING = ReplicaId.of("a", "m", "0");

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * name once they stay silent, as happens after a lost disk. A node that is retired by mistake is rebuilt, and recovers
  * its writes. See ADR 0022.
  */
-final class Namesakes {
+final class NameConflicts {
     private final Links links;
     private final Encounters encounters;
     private final long waitMillis;
@@ -24,7 +24,7 @@ final class Namesakes {
     private final Map<ReplicaId, Long> silentSince = new TreeMap<>();
 
     /** @param waitMillis how long a member has to respond, and to prove that it is still running */
-    Namesakes(Links links, Encounters encounters, long waitMillis) {
+    NameConflicts(Links links, Encounters encounters, long waitMillis) {
         this.links = links;
         this.encounters = encounters;
         this.waitMillis = waitMillis;
@@ -50,7 +50,7 @@ final class Namesakes {
     }
 
     /** Returns the members to retire now. */
-    List<ReplicaId> silent(ReplicaId self, MemberTable members, long ticks) {
+    List<ReplicaId> membersToRetire(ReplicaId self, MemberTable members, long ticks) {
         // Without a complete peer, a silent member may have the only copy. A peer may still reject after its Hello.
         List<ReplicaId> silent = members.otherIncarnations(self).stream()
                 .filter(member -> !links.peers().contains(member))

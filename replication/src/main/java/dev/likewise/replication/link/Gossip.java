@@ -62,7 +62,7 @@ public final class Gossip {
     private final Links links;
     private final Membership members;
     private final Encounters encounters;
-    private final Namesakes namesakes;
+    private final NameConflicts nameConflicts;
     private final RebuildPlanner planner;
 
     /** The addresses of this replica's previous run. Another process that responds there makes this one a copy. */
@@ -81,7 +81,7 @@ public final class Gossip {
     /** Whether a peer has sent a report after its Hello, which shows that it has accepted this process. */
     private boolean isAccepted;
 
-    /** Whether this node has stopped trying, because it would otherwise take over when its namesake next restarts. */
+    /** Whether this node has stopped dialing, so that it does not take the name when its holder next restarts. */
     private boolean isNameTaken;
 
     private String health = "";
@@ -119,7 +119,7 @@ public final class Gossip {
         this.links = new Links(self);
         this.members = new Membership(self, addresses, members);
         this.encounters = new Encounters(settings);
-        this.namesakes = new Namesakes(links, encounters, settings.linkTimeoutMillis());
+        this.nameConflicts = new NameConflicts(links, encounters, settings.linkTimeoutMillis());
         this.planner = new RebuildPlanner(self, links, encounters);
         this.formerAddresses = members.get(self).gossip();
         if (!settings.peers().isEmpty() || !this.members.dialable().isEmpty()) {
@@ -258,7 +258,7 @@ public final class Gossip {
         }
         Lineage lineage = learnFrom(now, peer);
         if (lineage == Lineage.SAME && !peer.id().equals(self)) {
-            region.greeted(now, peer.id(), hello.getServing());
+            region.helloReceived(now, peer.id(), hello.getServing());
         }
         // The cell map may have retired this node, which closes all connections.
         if (links.get(link.id).isPresent()) {
@@ -283,7 +283,7 @@ public final class Gossip {
         Optional<Encounter> met = Optional.empty();
         if (lineage != Lineage.OTHER_CELL && peer.state() != State.EMPTY && !facts.contains(Fact.UNVERIFIED)) {
             met = Optional.of(encounters.met(peer, link, now.ticks()));
-            namesakes.addFacts(facts, own, met.get());
+            nameConflicts.addFacts(facts, own, met.get());
         }
         if (lineage == Lineage.OTHER_CLUSTER && !(own.isSoleFounder() && own.shouldJoin(peer))) {
             // It cannot reveal an unknown member. A node that is to join it must not purge, or it could not join.
@@ -585,7 +585,7 @@ public final class Gossip {
         updateMembers(now, members.table());
         encounters.expire(now.ticks());
         planner.tick(this::own);
-        namesakes.silent(self, members.table(), now.ticks()).forEach(namesake -> retire(now, namesake));
+        nameConflicts.membersToRetire(self, members.table(), now.ticks()).forEach(member -> retire(now, member));
         announceIfAllPeersContacted();
         for (Link link : List.copyOf(links.open())) {
             if (now.ticks() - link.lastReceivedTicks() >= settings.linkTimeoutMillis()) {
@@ -739,8 +739,8 @@ public final class Gossip {
         if (!isRetired()) {
             if (formerAddresses.stream().anyMatch(this::isOwn)
                     && !own().runsOf(self).isDetached()) {
-                // It was reverted in place. A peer that knows more of its past would take this one's peers for a
-                // copy's.
+                // The store was reverted in place. Without a claim, a member that knows a later run of this replica
+                // would conclude that this node's peers have accepted a copy.
                 members.claim(own(), wallTime(now));
             }
             planner.begin(reason);
@@ -758,8 +758,9 @@ public final class Gossip {
     }
 
     /**
-     * Ends a {@linkplain MembershipStatus.Conflict conflict} at an operator's request, by retiring this replica in order to join
-     * the other side. If the donor disappears before it has offered a snapshot, the node stays on its own side.
+     * Ends a {@linkplain MembershipStatus.Conflict conflict} at an operator's request, by retiring this replica in
+     * order to join the other side. If the donor disappears before it has offered a snapshot, the node stays on its own
+     * side.
      *
      * @param force whether to accept a donor that {@linkplain MembershipStatus.Conflict#undoesRemovals undoes removals}
      * @param dryRun whether to change nothing

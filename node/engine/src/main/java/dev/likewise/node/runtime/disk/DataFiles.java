@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +44,9 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class DataFiles {
+    /** The marker that records which erased IDs have been removed from the store's files. */
+    public static final String SCRUBBED = "scrubbed";
+
     static final String UNSENT = "unsent";
     static final String DAMAGED = "damaged";
     static final String VISITOR_KEY = VisitorSettings.OWN_KEY;
@@ -72,13 +74,6 @@ public final class DataFiles {
         } catch (StoreRejectedException e) {
             throw DiskException.rejected(e.getMessage());
         }
-    }
-
-    /** Returns a file's modification time, in millisecond precision. */
-    Instant writtenAt(String name) {
-        return get(() -> Files.getLastModifiedTime(dir.resolve(Files.exists(dir.resolve(name)) ? name : name + SPARE))
-                .toInstant()
-                .truncatedTo(ChronoUnit.MILLIS));
     }
 
     /** Returns the parent directory of all quarantined stores. */
@@ -122,7 +117,7 @@ public final class DataFiles {
 
     /** Deletes the markers that describe a store which has been replaced. */
     void forgetStore() {
-        List.of(DAMAGED, JOINING, Rebootstrap.FILE, "scrubbed").forEach(this::delete);
+        List.of(DAMAGED, JOINING, Rebootstrap.FILE, SCRUBBED).forEach(this::delete);
     }
 
     /** Returns the names of the quarantined stores that were damaged. */

@@ -157,7 +157,7 @@ export class Likewise {
     return this.#relations.get(name);
   }
 
-  /** Resolves to a user's name and avatar. */
+  /** Resolves to a user's profile. */
   async profile(user) {
     return (await import('./likewise/accounts.js')).profilesOf(this).load(`${user}`);
   }

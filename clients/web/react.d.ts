@@ -84,7 +84,7 @@ export interface Like extends LikeState {
 export function useLike(post: PostId, options?: LikeOptions): Like;
 
 /**
- * A user's name and avatar from the provider's `profiles`. Both are null until they arrive, or if there are none.
+ * A user's name, avatar and URL from the provider's `profiles`. Each is null until it arrives, or if there is none.
  *
  * @throws Error if there is no provider above the component
  */

@@ -4,7 +4,8 @@
 
 import { createContext, createElement, useCallback, useContext, useEffect, useRef, useState, useSyncExternalStore } from 'react';
 import { displayForm, isApproximate, Likewise } from './likewise.js';
-import { BUTTON, english, fill, isEnglish, labelOf, noteOf, translatorOf, watchLanguage, whenLoaded } from './likewise/elements.js';
+import { BUTTON, english, fill, labelOf, noteOf } from './likewise/display.js';
+import { isEnglish, translatorOf, watchLanguage, whenLoaded } from './likewise/elements.js';
 import { Reactions } from './likewise/reaction-counts.js';
 import { internalsOf } from './likewise/shared.js';
 
@@ -156,7 +157,7 @@ export function useLike(post, { likers = false, comments = false, reactions = fa
   };
 }
 
-/** A user's name and avatar from the provider's `profiles`. Both are null until they arrive, or if there are none. */
+/** A user's name, avatar and URL from the provider's `profiles`. Each is null until it arrives, or if there is none. */
 export function useProfile(user) {
   const client = useLikewise();
   const [received, setReceived] = useState(null);

@@ -1,6 +1,6 @@
 // What the page knows about its accounts and the nodes do not: the options `profiles`, `follows` and `signIn`.
 
-import { likedByOf, shorten } from './elements.js';
+import { likedByOf, shorten } from './display.js';
 import { BATCH_WINDOW_MS, inBatches } from './protocol.js';
 import { h, internalsOf, write } from './shared.js';
 

@@ -1,8 +1,7 @@
 // One comment of `<comment-list>`, with its buttons and its replies.
 
 import { showAvatar, showName } from './accounts.js';
-import { displayForm } from './display.js';
-import { labelOf } from './elements.js';
+import { displayForm, labelOf } from './display.js';
 import { withLinks } from './links.js';
 import { permalinkOf } from './permalinks.js';
 import { arrange, h, icon, Toggle, write } from './shared.js';

@@ -1,6 +1,6 @@
 // Composing comments in `<comment-list>`: requests with retries, comment ids, and the form for a draft.
 
-import { after } from './elements.js';
+import { after } from './display.js';
 import { hex, isTransient, jsonBody } from './protocol.js';
 import { h, internalsOf, pause, write } from './shared.js';
 

@@ -1,4 +1,4 @@
-// Formats counts for display, and animates their changes.
+// Formats counts and messages for display, and animates the changes of a count.
 
 /** Returns whether the display form of a count omits digits. */
 export const isApproximate = (count) => count >= 10_000;
@@ -54,3 +54,73 @@ export function showCount(element, { count, display }, { durationMs = 400, local
   const mayMove = durationMs > 0 && !document.hidden && !matchMedia('(prefers-reduced-motion: reduce)').matches;
   step(jumps && mayMove ? start : Infinity);
 }
+
+/** languages.js loads all other messages. */
+export const BUTTON = {
+  'button.like': 'Like',
+  'button.likeCount': { one: 'Like, {count} like', other: 'Like, {count} likes' },
+  'button.likedBy': 'Liked by {names}',
+  'button.likedBySeveral': 'Liked by several people',
+  'button.you': 'you',
+  'button.others': 'others',
+  'button.othersCount': { one: '{count} other', other: '{count} others' },
+  'button.likersDisabled': '“Liked by” is turned off.',
+  'button.delayed': 'Not saved yet. Still trying…',
+  'button.invalid': 'This cannot be liked: its id is not valid.',
+  'button.signedOut': 'Not counted: you are not signed in.',
+  'button.banned': 'Not counted: you are banned.',
+  'button.limited': 'Not counted: too many new visitors. Try again {when}.',
+  'button.failed': 'Not counted. Please try again later.',
+};
+
+/** Fills in a message in `language`. `count` selects the plural form, and a function receives the language. */
+export function fill(message, values = {}, language, locale, isolate = String) {
+  const { count } = values;
+  // "12.3K" takes the form of a round number.
+  const text = message[new Intl.PluralRules(language).select(count < 1e4 ? count : count < 1e6 ? 1e4 : 1e6)] ?? message.other ?? message;
+  const format = (value) => {
+    if (Array.isArray(value)) return new Intl.ListFormat(language).format(value.map(format));
+    return typeof value === 'number' ? displayForm(value, locale) : isolate(value.call ? value(language) : value);
+  };
+  return text.replace(/{(\w+)}/g, (all, name) => format(values[name] ?? all));
+}
+
+export const inherited = (element, name) => (element?.closest
+  ? element.closest(`[${name}]`)?.getAttribute(name) ?? inherited(element.getRootNode().host, name)
+  : '');
+
+export const english = (key, values) => fill(BUTTON[key], values, 'en');
+
+/** The accessible name of a like button. It does not depend on `liked`, which `aria-pressed` conveys. */
+export const labelOf = (t, count) => t(count === null ? 'button.like' : 'button.likeCount', { count });
+
+/** "in 5 minutes" */
+export function after(seconds) {
+  const [size, unit] = seconds < 60 ? [1, 'second'] : seconds < 7_200 ? [60, 'minute'] : [3_600, 'hour'];
+  return (locale) => new Intl.RelativeTimeFormat(locale).format(Math.ceil(seconds / size) || 1, unit);
+}
+
+/** Reports that a tap was rolled back or has not been delivered yet. */
+export function noteOf(t, { error, delayed }) {
+  if (!error) return delayed ? t('button.delayed') : '';
+  const reason = error.field === 'post' ? 'invalid' : /\/banned$/.test(error.type) ? 'banned' : { 401: 'signedOut', 429: 'limited' }[error.status];
+  return t(`button.${reason ?? 'failed'}`, { when: after(error.retry_after) });
+}
+
+/** Names the first liker for whom `nameOf` returns a name. */
+export function likedByOf(t, { count, hidden, liked, likers }, nameOf) {
+  const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
+  if (!hidden && (!name || count === null)) return '';
+  const names = [liked && t('button.you'), name].filter(Boolean);
+  const others = hidden ? likers.length - (name ? 1 : 0) : count - names.length;
+  if (names.length === 0) return others > 1 ? t('button.likedBySeveral') : '';
+  if (others > 0) names.push(t(hidden ? 'button.others' : 'button.othersCount', { count: others }));
+  return t('button.likedBy', { names });
+}
+
+/** A write clears the selection, and screen readers announce it. */
+export function write(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+export const shorten = (name) => name?.replace(/^(.{29}).{2,}/u, '$1…');

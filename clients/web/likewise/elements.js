@@ -1,41 +1,7 @@
 // The custom elements of the client. All but a plain `<like-button>` load on demand.
 
-import { displayForm, showCount } from './display.js';
+import { displayForm, english, inherited, labelOf, likedByOf, noteOf, shorten, showCount, write } from './display.js';
 import { backoff } from './options.js';
-
-/** languages.js loads all other messages. */
-export const BUTTON = {
-  'button.like': 'Like',
-  'button.likeCount': { one: 'Like, {count} like', other: 'Like, {count} likes' },
-  'button.likedBy': 'Liked by {names}',
-  'button.likedBySeveral': 'Liked by several people',
-  'button.you': 'you',
-  'button.others': 'others',
-  'button.othersCount': { one: '{count} other', other: '{count} others' },
-  'button.likersDisabled': '“Liked by” is turned off.',
-  'button.delayed': 'Not saved yet. Still trying…',
-  'button.invalid': 'This cannot be liked: its id is not valid.',
-  'button.signedOut': 'Not counted: you are not signed in.',
-  'button.banned': 'Not counted: you are banned.',
-  'button.limited': 'Not counted: too many new visitors. Try again {when}.',
-  'button.failed': 'Not counted. Please try again later.',
-};
-
-/** Fills in a message in `language`. `count` selects the plural form, and a function receives the language. */
-export function fill(message, values = {}, language, locale, isolate = String) {
-  const { count } = values;
-  // "12.3K" takes the form of a round number.
-  const text = message[new Intl.PluralRules(language).select(count < 1e4 ? count : count < 1e6 ? 1e4 : 1e6)] ?? message.other ?? message;
-  const format = (value) => {
-    if (Array.isArray(value)) return new Intl.ListFormat(language).format(value.map(format));
-    return typeof value === 'number' ? displayForm(value, locale) : isolate(value.call ? value(language) : value);
-  };
-  return text.replace(/{(\w+)}/g, (all, name) => format(values[name] ?? all));
-}
-
-export const inherited = (element, name) => (element?.closest
-  ? element.closest(`[${name}]`)?.getAttribute(name) ?? inherited(element.getRootNode().host, name)
-  : '');
 
 const languageOf = (element) => `${inherited(element, 'lang')} ${inherited(element, 'dir')}`;
 
@@ -47,40 +13,11 @@ export function watchLanguage(element, listener) {
   return () => observer.disconnect();
 }
 
-export const english = (key, values) => fill(BUTTON[key], values, 'en');
-
 const optionsOf = (client) => client[Symbol.for('likewise.internals')].options();
 
 export const isEnglish = (element, client) => !optionsOf(client).messages && /^(en(-\S*)?)? (ltr)?$/i.test(languageOf(element));
 
 export const translatorOf = (element, client) => import('./languages.js').then((module) => module.translator(element, optionsOf(client).messages));
-
-/** The accessible name of a like button. It does not depend on `liked`, which `aria-pressed` conveys. */
-export const labelOf = (t, count) => t(count === null ? 'button.like' : 'button.likeCount', { count });
-
-/** "in 5 minutes" */
-export function after(seconds) {
-  const [size, unit] = seconds < 60 ? [1, 'second'] : seconds < 7_200 ? [60, 'minute'] : [3_600, 'hour'];
-  return (locale) => new Intl.RelativeTimeFormat(locale).format(Math.ceil(seconds / size) || 1, unit);
-}
-
-/** Reports that a tap was rolled back or has not been delivered yet. */
-export function noteOf(t, { error, delayed }) {
-  if (!error) return delayed ? t('button.delayed') : '';
-  const reason = error.field === 'post' ? 'invalid' : /\/banned$/.test(error.type) ? 'banned' : { 401: 'signedOut', 429: 'limited' }[error.status];
-  return t(`button.${reason ?? 'failed'}`, { when: after(error.retry_after) });
-}
-
-/** Names the first liker for whom `nameOf` returns a name. */
-export function likedByOf(t, { count, hidden, liked, likers }, nameOf) {
-  const name = likers.map(({ user }) => nameOf(user)).find(Boolean);
-  if (!hidden && (!name || count === null)) return '';
-  const names = [liked && t('button.you'), name].filter(Boolean);
-  const others = hidden ? likers.length - (name ? 1 : 0) : count - names.length;
-  if (names.length === 0) return others > 1 ? t('button.likedBySeveral') : '';
-  if (others > 0) names.push(t(hidden ? 'button.others' : 'button.othersCount', { count: others }));
-  return t('button.likedBy', { names });
-}
 
 const STYLE = `
 :host { display: inline-flex; flex-wrap: wrap; align-items: baseline; gap: 0 .4em; max-width: 100% }
@@ -173,13 +110,6 @@ const attach = (load, element, post, client, options, ...more) => whenLoaded(
   () => Promise.all([load(), translatorOf(element, client)]),
   ([module, t]) => module.attach(element, post, client, { ...options, t }, ...more),
 );
-
-/** A write clears the selection, and screen readers announce it. */
-export function write(element, text) {
-  if (element.textContent !== text) element.textContent = text;
-}
-
-export const shorten = (name) => name?.replace(/^(.{29}).{2,}/u, '$1…');
 
 let sheet;
 

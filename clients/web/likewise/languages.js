@@ -1,6 +1,6 @@
 // Chooses and loads the catalogs for an element. A plain like button on an English page does without this module.
 
-import { BUTTON, fill, inherited } from './elements.js';
+import { BUTTON, fill, inherited } from './display.js';
 
 // Bundlers need literal paths.
 const FILES = {

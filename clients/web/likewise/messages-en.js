@@ -1,6 +1,6 @@
 // The English catalog, which is also the fallback for any message that another catalog lacks.
 
-import { BUTTON } from './elements.js';
+import { BUTTON } from './display.js';
 
 export default {
   ...BUTTON,

@@ -5,6 +5,7 @@ import { Profiles, profilesOf, showName, signInControl } from './accounts.js';
 import { explain, RequestError, Requests } from './compose.js';
 import { keyOf } from './dialogs.js';
 import { fragmentOf } from './permalinks.js';
+import { DAY_MS } from './protocol.js';
 import { banItem, reviewItem } from './review.js';
 import { arrange, fire, h, internalsOf, pause, sheetOf, write } from './shared.js';
 import { MODERATION_STYLE, STYLE } from './theme.js';
@@ -161,7 +162,7 @@ class ModerationQueue {
 
   /** Bans a comment's author for some days, or with 0 until the ban is lifted. A longer ban stays as it is. */
   async ban(comment, days, signal) {
-    const body = days ? { until: new Date(this.#requests.now() + days * 86_400_000) } : {};
+    const body = days ? { until: new Date(this.#requests.now() + days * DAY_MS) } : {};
     const current = days > 0 && await this.#banOf(comment, signal);
     if (!current || (current.until && new Date(current.until) < body.until)) await this.call('PUT', `bans/${encodeURIComponent(comment.author)}`, { body, signal });
     this.#showBan(comment.author, true);

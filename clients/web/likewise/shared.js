@@ -3,7 +3,7 @@
 
 import { DAY_MS, isTransient, newIdempotencyKey } from './protocol.js';
 
-export { write } from './elements.js';
+export { write } from './display.js';
 
 /** Returns the client's interface for these modules, which likewise.js defines. */
 export const internalsOf = (client) => client[Symbol.for('likewise.internals')];

@@ -3,7 +3,7 @@
 import { defineLikeButton, displayForm, isApproximate, showCount } from 'likewise';
 import { response, equal, eventually, isRead, isTap, ok, problem, world } from './fakes.js';
 
-const { english, likedByOf } = await import(new URL('likewise/elements.js', import.meta.resolve('likewise')));
+const { english, likedByOf } = await import(new URL('likewise/display.js', import.meta.resolve('likewise')));
 
 const frames = (n) => new Promise((resolve) => (n === 0 ? resolve() : requestAnimationFrame(() => frames(n - 1).then(resolve))));
 

@@ -2,7 +2,7 @@
 
 import { response, networkError, equal, EU, isRead, isTap, ok, problem, sockets, US, world } from './fakes.js';
 
-const { english, noteOf } = await import(new URL('likewise/elements.js', import.meta.resolve('likewise')));
+const { english, noteOf } = await import(new URL('likewise/display.js', import.meta.resolve('likewise')));
 
 const HOUR = 3_600_000;
 const isVisit = ({ path }) => path === '/v1/visitors';

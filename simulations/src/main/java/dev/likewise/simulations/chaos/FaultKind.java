@@ -39,7 +39,7 @@ enum FaultKind {
     POWER_LOSS(Target.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
     CORRUPT(Target.NODES, "a node restarts with a flipped bit in a table file, and rebuilds itself from a peer"),
     LOST_DISK(Target.NODES, "a disk is destroyed, its replica retired, and a new node joins"),
-    LOST_REGION(Target.NODES, "a region is cut off, all its disks are destroyed, and new nodes join");
+    LOST_REGION(Target.NODES, "a region is isolated, all its disks are destroyed, and new nodes join");
 
     private static final Map<String, String> PACKAGES = Map.of(
             "nft",

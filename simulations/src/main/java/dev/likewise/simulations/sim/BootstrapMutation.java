@@ -57,7 +57,7 @@ enum BootstrapMutation implements Mutation {
         }
     },
     /** A restored copy keeps the identity of its cluster, whose members obey when it says that they are retired. */
-    RESTORE_KEEPS_CLUSTER_ID(Detector.scenario("stranger-dials-an-empty-node")) {
+    RESTORE_KEEPS_CLUSTER_ID(Detector.scenario("foreign-node-dials-an-empty-node")) {
         @Override
         public MemberTable restoredMembers(MemberTable backup, ReplicaId self) {
             return backup.active().stream().reduce(backup, MemberTable::withRetired, MemberTable::merge);
@@ -95,7 +95,7 @@ enum BootstrapMutation implements Mutation {
         }
     },
     /** An empty node joins any cluster that dials it. */
-    JOINS_WHOEVER_DIALS(Detector.scenario("stranger-dials-an-empty-node")) {
+    JOINS_WHOEVER_DIALS(Detector.scenario("foreign-node-dials-an-empty-node")) {
         @Override
         public boolean hasDialed(boolean correct, SimProcess at) {
             return correct || at.members().cluster().isNone();
@@ -130,10 +130,10 @@ enum BootstrapMutation implements Mutation {
     RECOVERED_CELL_YIELDS(Detector.scenario("survivor-meets-the-recovered-cell")) {
         @Override
         public Frame received(Frame frame, SimProcess at) {
-            boolean isStranger = at.members()
+            boolean isForeign = at.members()
                     .cluster()
                     .conflictsWith(new ClusterId(frame.getHello().getReport().getClusterId()));
-            return isStranger
+            return isForeign
                     ? withHello(frame, hello -> hello.getReportBuilder().clearCell())
                     : frame;
         }

@@ -192,7 +192,7 @@ final class CellDiscussions {
         for (String post : invariants.posts()) {
             Stream.concat(Stream.of((String) null), USERS.stream()).forEach(viewer -> {
                 SimGateway gateway = world.cells.gateways.get(reads.size() % world.cells.gateways.size());
-                reads.add(SimExchange.failingLoudly(
+                reads.add(SimExchange.reportingBugs(
                         world,
                         read(gateway, post, viewer).thenAccept(shown -> invariants.checkModel(post, viewer, shown))));
             });
@@ -222,7 +222,7 @@ final class CellDiscussions {
             return new Page(CommentResponse.of(discussion, page.rows()), page.last());
         };
         CompletableFuture<Page> first = new SimExchange<>(world, gateway, post, route, Optional.empty()).run();
-        return SimExchange.failingLoudly(world, first.thenCompose(page -> {
+        return SimExchange.reportingBugs(world, first.thenCompose(page -> {
             page.comments().forEach(shown -> invariants.checkShown(shown, viewer, settled));
             Stream<CompletableFuture<List<CommentResponse>>> replies = page.comments().stream()
                     .filter(shown -> shown.replies() > 0)

@@ -82,7 +82,7 @@ final class CellPeerScenarios extends CellSteps {
     }
 
     @Script("Two cells have the same cluster name, and a node of one gets a peer in the other.")
-    void peerInASeparatelyBootstrappedCell() {
+    void peerInASeparatelyFoundedCell() {
         install("a", "b");
 
         cells.restart(first("b"), "b", cells.machinesOf("a"));

@@ -59,7 +59,7 @@ final class CellSimulation extends Simulation {
         int regions = random.pick(1, 2, 2);
         Plan.Faults faults = drawn.faults();
         Plan.Network network = drawn.network();
-        return drawn.withBootstrapNodes(MACHINES_PER_REGION * regions)
+        return drawn.withInitialNodes(MACHINES_PER_REGION * regions)
                 .withJoiners(0)
                 .with(Plan.Regions.of(regions))
                 .with(new Plan.Faults(

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Scenarios in which a volume snapshot is started beside its cluster, and the honest cases that look like it. */
+/** Scenarios in which a volume snapshot is started beside its cluster, and the legitimate cases that look like it. */
 final class CopyScenarios extends Scenarios {
     private Map<SimNode, SimNode.DiskImage> snapshotsOf(int... nodes) {
         Map<SimNode, SimNode.DiskImage> images = new LinkedHashMap<>();
@@ -52,12 +52,12 @@ final class CopyScenarios extends Scenarios {
     private List<SimNode> startLater(
             Map<SimNode, SimNode.DiskImage> images, boolean hasSameAddress, long firewallMillis) {
         cluster.run(3_000);
-        List<SimNode> copies = cluster.world.disasters.strangers.copies(images, hasSameAddress, firewallMillis);
+        List<SimNode> copies = cluster.world.disasters.foreignNodes.copies(images, hasSameAddress, firewallMillis);
         cluster.run(firewallMillis + LIMIT_MILLIS);
         return copies;
     }
 
-    private void requireToldWhy(SimNode copy) {
+    private void requireKnowsItIsACopy(SimNode copy) {
         cluster.require(
                 "the copy knows what it is", copy.process().membershipStatus().obstacle() == Obstacle.COPY);
     }
@@ -66,7 +66,7 @@ final class CopyScenarios extends Scenarios {
     void copyOfOneVolume() {
         startAndLike(2);
         List<SimNode> copies = startLater(snapshotsOf(0), false, 0);
-        requireToldWhy(copies.get(0));
+        requireKnowsItIsACopy(copies.get(0));
         requireNoEffect(copies);
     }
 
@@ -77,7 +77,7 @@ final class CopyScenarios extends Scenarios {
         cluster.run(3_000);
         cluster.world.node(0).stop();
         List<SimNode> copies = startLater(images, true, 0);
-        requireToldWhy(copies.get(0));
+        requireKnowsItIsACopy(copies.get(0));
         requireNoEffect(copies);
     }
 
@@ -98,7 +98,7 @@ final class CopyScenarios extends Scenarios {
         copy.boot();
         cluster.boot(1);
         cluster.run(LIMIT_MILLIS);
-        requireToldWhy(copy);
+        requireKnowsItIsACopy(copy);
         requireNoEffect(List.of(copy));
     }
 
@@ -143,7 +143,7 @@ final class CopyScenarios extends Scenarios {
         cluster.run(3_000);
         node.stop();
         List<SimNode> copies = startLater(images, false, 0);
-        requireToldWhy(copies.get(0));
+        requireKnowsItIsACopy(copies.get(0));
         cluster.require(
                 "the cluster is not advised to join the copy",
                 cluster.world.node(1).process().membershipStatus().conflicts().stream()
@@ -198,10 +198,10 @@ final class CopyScenarios extends Scenarios {
         startAndLike(2);
         cluster.world.nodes.forEach(node -> node.peers = List.of());
         cluster.crash(1);
-        SimNode restless = cluster.world.node(0);
+        SimNode restarting = cluster.world.node(0);
         for (int restart = 0; restart < 2 * RunHistory.RUNS_MAX; restart++) {
-            restless.crash();
-            restless.boot();
+            restarting.crash();
+            restarting.boot();
             cluster.run(100);
         }
         cluster.boot(1);

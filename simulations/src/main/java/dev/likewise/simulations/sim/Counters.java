@@ -57,7 +57,7 @@ final class Counters {
         RESTORED("disks_restored"),
         COPIED("disks_copied"),
         DAMAGED("disks_damaged"),
-        STRANGERS("strangers_started"),
+        FOREIGN_NODES("foreign_nodes_started"),
         INTERVENTIONS("operator_interventions"),
         RETIRED("replicas_retired"),
         LOST_AFTER_RESPONSE("disks_lost_after_response"),

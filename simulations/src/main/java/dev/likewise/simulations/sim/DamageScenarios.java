@@ -215,10 +215,10 @@ final class DamageScenarios extends Scenarios {
     }
 
     @Script("a restored copy reaches a node that was damaged before it met its own cluster")
-    void strangerDialsADamagedNode() {
+    void foreignNodeDialsADamagedNode() {
         startWithDisasters(purged(2));
         likeEverywhere("x");
-        cluster.world.disasters.strangers.restoredCopy(cluster.world.node(0), cluster.backUp(0));
+        cluster.world.disasters.foreignNodes.restoredCopy(cluster.world.node(0), cluster.backUp(0));
         cluster.crash(0);
         cluster.restartEmpty(1, StartMode.JOINING);
         damage(1, Kind.FOUND);

@@ -109,7 +109,7 @@ final class DisasterInvariants implements World.Checker {
 
     @Override
     public void committed(SimNode node, StepOutcome outcome) {
-        outcome.commit().filter(any -> !node.isStranger()).ifPresent(commit -> {
+        outcome.commit().filter(any -> !node.isForeign()).ifPresent(commit -> {
             int shard = commit.shard();
             commits++;
             commit.deltas()
@@ -162,7 +162,7 @@ final class DisasterInvariants implements World.Checker {
 
     @Override
     public void membersChanged(SimNode node, MemberTable table) {
-        if (!node.isStranger()) {
+        if (!node.isForeign()) {
             table.retired().stream().filter(retired -> !retired.equals(node.id)).forEach(world.dismissed::add);
         }
         if (table.isRetired(node.id) && node.damage.isIntact() && !node.isCopy && !isSuspect(node)) {
@@ -202,7 +202,7 @@ final class DisasterInvariants implements World.Checker {
         return world.duplicated.contains(replica) || world.dismissed.contains(replica);
     }
 
-    /** A purge in a cluster that was bootstrapped by accident may destroy the only copy of an unlike. */
+    /** A purge in a cluster that was founded by accident may destroy the only copy of an unlike. */
     private void recordPurge(SimNode node, RegisterWrite write) {
         if (node.isInAccidentalCluster()) {
             lostKeys.add(write.key());

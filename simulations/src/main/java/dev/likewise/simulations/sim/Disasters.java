@@ -87,7 +87,7 @@ final class Disasters {
         }
     }
 
-    final Strangers strangers;
+    final ForeignNodes foreignNodes;
     final DisasterInvariants invariants;
     private final World world;
     private final Plan plan;
@@ -112,7 +112,7 @@ final class Disasters {
         this.plan = plan;
         this.invariants = invariants;
         this.random = random;
-        this.strangers = new Strangers(world, random);
+        this.foreignNodes = new ForeignNodes(world, random);
     }
 
     void start() {
@@ -199,11 +199,11 @@ final class Disasters {
             case RESTORE -> saved(node).ifPresent(disk -> restore(node, disk));
             case COPY -> spare().ifPresent(spare -> copy(node, spare));
             case LOSE_AND_RETIRE -> loseAndRetire(node);
-            case STAGING -> afterMillis(500, ISOLATED_MAX_MILLIS, strangers.staging(node)::destroy);
+            case STAGING -> afterMillis(500, ISOLATED_MAX_MILLIS, foreignNodes.staging(node)::destroy);
             case RESTORE_TEST ->
                 saved(node)
                         .ifPresent(disk ->
-                                afterMillis(500, ISOLATED_MAX_MILLIS, strangers.restoredCopy(node, disk)::destroy));
+                                afterMillis(500, ISOLATED_MAX_MILLIS, foreignNodes.restoredCopy(node, disk)::destroy));
             case RETIRE_CARELESSLY -> retireCarelessly(random.between(2, 4));
             case DAMAGE -> damage(node);
             case REHEARSAL -> rehearse(node);
@@ -454,7 +454,7 @@ final class Disasters {
             }
         }
         int firewallMillis = random.pick(0, 0, 500, ISOLATED_MAX_MILLIS);
-        for (SimNode copy : strangers.copies(images, random.chance(25), firewallMillis)) {
+        for (SimNode copy : foreignNodes.copies(images, random.chance(25), firewallMillis)) {
             afterMillis(firewallMillis + 500, firewallMillis + ISOLATED_MAX_MILLIS, copy::destroy);
         }
     }
@@ -484,7 +484,7 @@ final class Disasters {
                 node.crash();
                 ReplicaId old = node.id;
                 node.rebootstrap(successor);
-                if (node.isStranger()) {
+                if (node.isForeign()) {
                     afterMillis(1, 500, node::boot);
                     return;
                 }

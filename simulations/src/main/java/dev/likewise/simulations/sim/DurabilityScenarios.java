@@ -51,7 +51,7 @@ final class DurabilityScenarios extends Scenarios {
                 !response(cluster.simulation.workload.repeat(like, 0)).writes());
     }
 
-    @Script("a node that is cut off from the other region writes a like and crashes; its sibling gets the retry")
+    @Script("a node that is partitioned from the other region writes a like and crashes; its sibling gets the retry")
     void retryAtTheSiblingWaitsForTheCopy() {
         start(twoRegions(3, Durability.TWO_REGIONS));
         cluster.partition(0, 1);
@@ -64,7 +64,7 @@ final class DurabilityScenarios extends Scenarios {
         convergeTo(1);
     }
 
-    @Script("one node is cut off from the other region; its sibling takes over its users")
+    @Script("one node is partitioned from the other region; its sibling takes over its users")
     void siblingTakesOverWithoutACopy() {
         start(twoRegions(3, Durability.TWO_REGIONS));
         String user = userOf(0);

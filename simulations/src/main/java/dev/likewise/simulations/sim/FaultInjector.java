@@ -142,14 +142,14 @@ final class FaultInjector {
 
     /** Returns the node that stays down until the others have converged, or null if there is none. */
     SimNode absentee() {
-        return plan.absentee() && world.plan.bootstrapNodes() > 1 ? world.node(world.plan.bootstrapNodes() / 2) : null;
+        return plan.absentee() && world.plan.initialNodes() > 1 ? world.node(world.plan.initialNodes() / 2) : null;
     }
 
-    /** With three or more bootstrap nodes, one link stays partitioned, so that other nodes must relay its deltas. */
+    /** With three or more initial nodes, one link stays partitioned, so that other nodes must relay its deltas. */
     private void partitionPermanently() {
-        if (plan.partitionPermanently() && world.plan.bootstrapNodes() > 2) {
-            int a = random.below(world.plan.bootstrapNodes());
-            int b = (a + random.between(1, world.plan.bootstrapNodes() - 1)) % world.plan.bootstrapNodes();
+        if (plan.partitionPermanently() && world.plan.initialNodes() > 2) {
+            int a = random.below(world.plan.initialNodes());
+            int b = (a + random.between(1, world.plan.initialNodes() - 1)) % world.plan.initialNodes();
             world.trace.log(
                     InvariantViolation.ANY,
                     () -> "FAULT: permanent partition between " + EventTrace.name(world.node(a).id) + " and "

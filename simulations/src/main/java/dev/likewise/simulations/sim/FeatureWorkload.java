@@ -105,7 +105,7 @@ final class FeatureWorkload {
         }
     }
 
-    /** Skips a node that has bootstrapped alone. It is a separate cluster, which is a known limitation. */
+    /** Skips a node that has founded a cluster of its own after it lost its disk. */
     private void atRandomNode(SeededRandom random, Consumer<SimNode> action) {
         world.time.afterMillis(random.between(0, world.plan.faultPhaseMillis() - 1), () -> {
             List<SimNode> serving = world.nodes.stream()

@@ -82,7 +82,7 @@ final class FeedMirror {
     void start(SeededRandom random) {
         world.time.after(random.between(1, PAUSE_MAX_MICROS), () -> {
             if (random.chance(HOP_PERCENT)) {
-                visitStrangers();
+                visitForeignNodes();
                 node = random.pick(world.nodes);
             }
             if (canServe(node)) {
@@ -93,9 +93,9 @@ final class FeedMirror {
     }
 
     /** Fails over to addresses that lead to other clusters by mistake. */
-    private void visitStrangers() {
-        for (SimNode stranger : world.strangers) {
-            node = stranger;
+    private void visitForeignNodes() {
+        for (SimNode foreign : world.foreignNodes) {
+            node = foreign;
             if (canServe(node) && isAtAnotherCluster()) {
                 read(1);
             }

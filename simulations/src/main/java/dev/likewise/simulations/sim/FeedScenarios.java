@@ -142,14 +142,14 @@ final class FeedScenarios extends Scenarios {
         List<FeedMirror> mirrors = cluster.simulation.mirrors;
         SimNode own = cluster.world.node(0);
         like("in-the-backup");
-        cluster.world.disasters.strangers.restoredCopy(own, cluster.backUp(0));
-        cluster.world.disasters.strangers.staging(own);
+        cluster.world.disasters.foreignNodes.restoredCopy(own, cluster.backUp(0));
+        cluster.world.disasters.foreignNodes.staging(own);
         like("later");
         cluster.run(WAIT_MILLIS);
         mirrors.forEach(mirror -> mirror.read(1));
 
-        for (SimNode stranger : cluster.world.strangers) {
-            for (SimNode node : List.of(stranger, own, stranger, own)) {
+        for (SimNode foreign : cluster.world.foreignNodes) {
+            for (SimNode node : List.of(foreign, own, foreign, own)) {
                 mirrors.forEach(mirror -> mirror.moveTo(node));
                 mirrors.forEach(FeedMirror::catchUp);
             }

@@ -38,7 +38,7 @@ final class IdentityInvariants {
             requireNoCopy(to, "it accepts a link");
             SimProcess from = to.sender;
             if (from.members().cluster().conflictsWith(to.members().cluster())
-                    || (input instanceof Input.Received && from.node.isStranger() != to.node.isStranger())) {
+                    || (input instanceof Input.Received && from.node.isForeign() != to.node.isForeign())) {
                 throw new InvariantViolation(
                         "different clusters never exchange data", to.node, shard, "a message of " + from.node.id);
             }
@@ -46,7 +46,7 @@ final class IdentityInvariants {
     }
 
     private static void requireNoCopy(SimProcess member, String what) {
-        if (!member.node.isStranger() && member.sender != null && member.sender.node.isCopy) {
+        if (!member.node.isForeign() && member.sender != null && member.sender.node.isCopy) {
             throw new InvariantViolation(
                     "a running member never gives up its store or takes writes because of a copy",
                     member.node,
@@ -60,7 +60,7 @@ final class IdentityInvariants {
         if (!table.active().equals(process.members().active())) {
             requireNoCopy(process, "its members change");
         }
-        if (table.isRetired(node.id) && !node.isStranger()) {
+        if (table.isRetired(node.id) && !node.isForeign()) {
             retiredMillis.putIfAbsent(node.id, world.time.millis());
         }
     }

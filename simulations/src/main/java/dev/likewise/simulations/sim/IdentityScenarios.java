@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Scenarios in which a cluster meets a stranger or an older copy of itself, or could give up its last copy. */
+/** Scenarios in which a cluster meets a foreign node or an older copy of itself, or could give up its last copy. */
 final class IdentityScenarios extends Scenarios {
     @Script("two nodes have no protocol version in common; a third relays their likes until the older is upgraded")
     void upgradeSkipsARelease() {
@@ -42,32 +42,32 @@ final class IdentityScenarios extends Scenarios {
     @Script("a second cluster with the same names, which has purged too, is given production's peers")
     void stagingNodeDialsProduction() {
         startWithDisasters(purged(2));
-        beside((strangers, backup) -> strangers.staging(cluster.world.node(0)));
+        beside((foreignNodes, backup) -> foreignNodes.staging(cluster.world.node(0)));
     }
 
     @Script("a backup is restored with production's settings")
     void restoredCopyBesideProduction() {
         startWithDisasters(purged(2));
-        beside((strangers, backup) -> strangers.restoredCopy(cluster.world.node(0), backup));
+        beside((foreignNodes, backup) -> foreignNodes.restoredCopy(cluster.world.node(0), backup));
     }
 
     @Script("an empty node is started with the name of one that is running")
     void replacementOfARunningNode() {
         startWithDisasters(purged(2));
-        beside((strangers, backup) -> strangers.namesake(cluster.world.node(0)));
+        beside((foreignNodes, backup) -> foreignNodes.withSameName(cluster.world.node(0)));
     }
 
-    private void beside(BiFunction<Strangers, SimNode.DiskImage, SimNode> start) {
+    private void beside(BiFunction<ForeignNodes, SimNode.DiskImage, SimNode> start) {
         likeEverywhere("stays", "x");
         SimNode.DiskImage backup = cluster.backUp(0);
         unlikeAndPurge(0, "x");
         MemberTable before = withoutRuns(cluster.world.node(1).process().members());
-        SimNode stranger = start.apply(cluster.world.disasters.strangers, backup);
+        SimNode foreign = start.apply(cluster.world.disasters.foreignNodes, backup);
         cluster.run(LIMIT_MILLIS);
         cluster.require(
-                "the stranger has met the cluster",
-                stranger.process().membershipStatus().conflicts().size() == 2
-                        || stranger.process().membershipStatus().obstacle() == Obstacle.NAME_TAKEN);
+                "the foreign node has met the cluster",
+                foreign.process().membershipStatus().conflicts().size() == 2
+                        || foreign.process().membershipStatus().obstacle() == Obstacle.NAME_TAKEN);
         cluster.crash(0);
         cluster.run(LIMIT_MILLIS);
         cluster.converge();
@@ -87,10 +87,10 @@ final class IdentityScenarios extends Scenarios {
     }
 
     @Script("a restored copy reaches a node that has lost its disk before its own cluster does")
-    void strangerDialsAnEmptyNode() {
+    void foreignNodeDialsAnEmptyNode() {
         startWithDisasters(purged(2));
         likeEverywhere("x");
-        cluster.world.disasters.strangers.restoredCopy(cluster.world.node(0), cluster.backUp(0));
+        cluster.world.disasters.foreignNodes.restoredCopy(cluster.world.node(0), cluster.backUp(0));
         cluster.crash(0);
         cluster.restartEmpty(1, StartMode.JOINING);
         cluster.run(LIMIT_MILLIS);

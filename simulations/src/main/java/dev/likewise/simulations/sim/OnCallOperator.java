@@ -21,7 +21,7 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
         List<SimNode> members = world.disasters.members();
         if (members.stream().allMatch(node -> node.process() != null)) {
             world.identity.checkHealth(members);
-            if (acts && !removeNamesake(members) && !restoreIfNoneHasData(members) && !restoreIfDamaged(members)) {
+            if (acts && !removeDuplicateName(members) && !restoreIfNoneHasData(members) && !restoreIfDamaged(members)) {
                 long before = world.counters.of(Counters.Counter.INTERVENTIONS);
                 members.forEach(this::followAdvice);
                 if (world.counters.of(Counters.Counter.INTERVENTIONS) == before) {
@@ -105,7 +105,7 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
                 .filter(member -> members.stream().noneMatch(other -> other.id.equals(member)))
                 .forEach(process::retire);
         if (membership.obstacle() == Obstacle.NAME_TAKEN) {
-            intervene(node, "restarts the node, whose namesake is gone");
+            intervene(node, "restarts the node, whose name is free again");
             node.stop();
             node.boot();
         } else if ((node.isAlone() || node.isJoining())
@@ -164,7 +164,7 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
     }
 
     /** Of two machines with one name, keeps the one that the cluster has accepted, or else the original. */
-    private boolean removeNamesake(List<SimNode> members) {
+    private boolean removeDuplicateName(List<SimNode> members) {
         Optional<SimNode> surplus = members.stream()
                 .filter(node -> members.stream()
                         .anyMatch(other -> other != node && other.id.fullName().equals(node.id.fullName())))

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * The parameters of one schedule. Everything else is drawn at random during the run.
  *
- * @param bootstrapNodes nodes that run from the start, at least 1
+ * @param initialNodes nodes that run from the start, at least 1
  * @param joiners nodes that join later with an empty disk
  * @param placement shards and spread
  * @param replicas limits of the replicas, small enough for a schedule to reach them
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @param regions which nodes share a region
  */
 record Plan(
-        int bootstrapNodes,
+        int initialNodes,
         int joiners,
         ShardPlacement placement,
         ReplicaSettings replicas,
@@ -48,10 +48,10 @@ record Plan(
         int shards = random.pick(1, 1, 2, 3);
         long faultPhase = random.pick(1_500, 3_000, 6_000, 10_000);
         Driver driver = Driver.draw(random);
-        int bootstrapNodes = random.pick(2, 2, 3, 3, 4, 5);
+        int initialNodes = random.pick(2, 2, 3, 3, 4, 5);
         int joiners = random.pick(0, 0, 1, 1, 2);
         Plan plan = new Plan(
-                bootstrapNodes,
+                initialNodes,
                 joiners,
                 new ShardPlacement(shards, random.between(1, shards)),
                 drawReplicas(random, driver),
@@ -61,7 +61,7 @@ record Plan(
                 Work.draw(random, faultPhase),
                 Faults.draw(random),
                 faultPhase,
-                Regions.draw(random, bootstrapNodes + joiners));
+                Regions.draw(random, initialNodes + joiners));
         Plan mixed = random.coin() ? plan : plan.with(plan.work().with(WriteMix.draw(random)), faultPhase);
         return random.chance(STRICT_PERCENT) ? mixed.with(plan.regions().drawStrict(random)) : mixed;
     }
@@ -120,7 +120,7 @@ record Plan(
 
     /** Returns the number of nodes, including those that join later. */
     int nodes() {
-        return bootstrapNodes + joiners;
+        return initialNodes + joiners;
     }
 
     /** Whether some region has more than one node. */
@@ -128,30 +128,30 @@ record Plan(
         return regions.count() < nodes();
     }
 
-    Plan withBootstrapNodes(int others) {
+    Plan withInitialNodes(int others) {
         return copy(others, joiners, faultPhaseMillis, work);
     }
 
     Plan withJoiners(int others) {
-        return copy(bootstrapNodes, others, faultPhaseMillis, work);
+        return copy(initialNodes, others, faultPhaseMillis, work);
     }
 
     Plan with(Work other, long millis) {
-        return copy(bootstrapNodes, joiners, millis, other);
+        return copy(initialNodes, joiners, millis, other);
     }
 
     /** Replaces the component that has the type of {@code part}. */
     Plan with(Record part) {
-        return copy(bootstrapNodes, joiners, faultPhaseMillis, part);
+        return copy(initialNodes, joiners, faultPhaseMillis, part);
     }
 
-    private Plan copy(int newBootstrapNodes, int newJoiners, long newMillis, Record part) {
+    private Plan copy(int newInitialNodes, int newJoiners, long newMillis, Record part) {
         if (Stream.of(Plan.class.getRecordComponents())
                 .noneMatch(known -> known.getType().isInstance(part))) {
             throw new IllegalArgumentException("not a component of a plan: " + part);
         }
         return new Plan(
-                newBootstrapNodes,
+                newInitialNodes,
                 newJoiners,
                 part instanceof ShardPlacement other ? other : placement,
                 part instanceof ReplicaSettings other ? other : replicas,
@@ -181,7 +181,7 @@ record Plan(
 
     @Override
     public String toString() {
-        return bootstrapNodes + " nodes, " + joiners + " more later, " + placement.shards() + " shards, spread "
+        return initialNodes + " nodes, " + joiners + " more later, " + placement.shards() + " shards, spread "
                 + placement.spread() + ", " + faultPhaseMillis + " ms, " + replicas + ", " + links + ", " + driver
                 + ", "
                 + network + ", " + work + ", " + faults + ", " + regions;
@@ -295,7 +295,7 @@ record Plan(
     /**
      * Limits of the links in virtual milliseconds; see {@link dev.likewise.replication.link.GossipSettings}.
      *
-     * @param discovery whether the bootstrap nodes know only some peers, and join the first one, which has founded the
+     * @param discovery whether the initial nodes know only some peers, and join the first one, which has founded the
      *     cluster. Otherwise they all know each other, and accept writes from the start
      */
     record Links(

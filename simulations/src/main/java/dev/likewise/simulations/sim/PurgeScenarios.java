@@ -128,8 +128,8 @@ final class PurgeScenarios extends Scenarios {
         await("all tombstones are purged", () -> cluster.isPurgedEverywhere("u0"));
     }
 
-    @Script("a node joins through one of two bootstrap nodes that have never connected and disagree on a like")
-    void joinBeforeBootstrapNodesConnect() {
+    @Script("a node joins through one of two initial nodes that have never connected and disagree on a like")
+    void joinBeforeInitialNodesConnect() {
         startDisconnected(purged(2).withJoiners(1), Mode.RELIABLE_DISKS);
         int donor = cluster.world.node(2).peers.get(0).equals(SimNode.addressOf(0)) ? 0 : 1;
         int unmet = 1 - donor;

@@ -46,7 +46,7 @@ enum ReplicaMutation implements Mutation {
     PURGE_BEFORE_ALL_MET(BrokenRule.PURGE_BEFORE_ALL_MET, Detector.seeds(200)),
     PURGE_WHILE_RETIRED(BrokenRule.PURGE_WHILE_RETIRED, Detector.scenario("unlike-ages-before-a-join")),
     PURGE_BEFORE_MEMBERS_MET(
-            BrokenRule.PURGE_BEFORE_MEMBERS_MET, Detector.scenario("join-before-bootstrap-nodes-connect")),
+            BrokenRule.PURGE_BEFORE_MEMBERS_MET, Detector.scenario("join-before-initial-nodes-connect")),
     OLDER_DONOR_ACCEPTED(BrokenRule.OLDER_DONOR_ACCEPTED, Detector.scenario("sibling-joins-an-older-copy")),
     OWN_LOG_TRIMMED_UNREPLICATED(BrokenRule.OWN_LOG_TRIMMED_UNREPLICATED, Detector.seeds()),
     HORIZON_IGNORED(BrokenRule.HORIZON_IGNORED, Detector.seeds(150)),

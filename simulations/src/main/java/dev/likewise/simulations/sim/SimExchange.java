@@ -57,11 +57,11 @@ final class SimExchange<T> {
     /** Returns the result, or fails with a {@link ServiceException}. */
     CompletableFuture<T> run() {
         Attempts attempts = new Attempts(this::send, this::fetch, charge -> CompletableFuture.completedFuture(false));
-        return failingLoudly(world, attempts.run().thenApply(response -> result));
+        return reportingBugs(world, attempts.run().thenApply(response -> result));
     }
 
     /** Ends the schedule if a future fails with anything but a rejection, which it would otherwise swallow. */
-    static <T> CompletableFuture<T> failingLoudly(World world, CompletableFuture<T> future) {
+    static <T> CompletableFuture<T> reportingBugs(World world, CompletableFuture<T> future) {
         return future.whenComplete((value, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause != null && !(cause instanceof ServiceException)) {

@@ -45,23 +45,23 @@ final class SimNode {
     /** The cluster that an operator tells a restored node to join, as soon as the node has met it. */
     Optional<ClusterId> toJoin = Optional.empty();
 
-    /** Whether this stranger runs on a copy of a member's disk, or descends from one. */
+    /** Whether this foreign node runs on a copy of a member's disk, or descends from one. */
     boolean isCopy;
 
-    /** Whether this stranger announces the address of its original, which leads to the original. */
+    /** Whether this foreign node announces the address of its original, which leads to the original. */
     boolean hasAddressOfOriginal;
 
     /** Whether the next process is a clone of a running one, as after a snapshot that includes a machine's memory. */
     boolean resumesRun;
 
-    /** Whether this stranger can reach only other strangers. */
+    /** Whether this foreign node can reach only other foreign nodes. */
     boolean isFirewalled;
 
     /** Whether the disk is too full for a second store. */
     boolean lacksRoom;
 
-    /** Counts the {@link Strangers} from 1; 0 for any other node. */
-    long strangerNumber;
+    /** Counts the {@link ForeignNodes} from 1; 0 for any other node. */
+    long foreignNumber;
 
     /** The software that a scenario has installed. Without it, each restart is an upgrade or a rollback. */
     Optional<Build> installed = Optional.empty();
@@ -112,10 +112,15 @@ final class SimNode {
         return "m" + index + ":7000";
     }
 
+    /** The address of a foreign node that runs beside a machine. */
+    static String foreignAddressOf(int index) {
+        return "stranger" + index + ":7000";
+    }
+
     /** The address that the node announces. */
     String address() {
-        if (isStranger() && !hasAddressOfOriginal) {
-            return "stranger" + index + ":7000";
+        if (isForeign() && !hasAddressOfOriginal) {
+            return foreignAddressOf(index);
         }
         return moves == 0 ? addressOf(index) : "m" + index + ":" + (7_000 + moves);
     }
@@ -312,7 +317,7 @@ final class SimNode {
     /** Provisions a machine with the given disk. */
     void provisionWith(MemoryNodeStore disk, ReplicaId owner) {
         absent = false;
-        if (!isStranger()) {
+        if (!isForeign()) {
             world.duplicated.add(owner);
         }
         store = disk;
@@ -358,11 +363,11 @@ final class SimNode {
         toJoin = Optional.of(cluster).filter(target -> !target.isNone());
     }
 
-    boolean isStranger() {
-        return strangerNumber > 0;
+    boolean isForeign() {
+        return foreignNumber > 0;
     }
 
-    /** Whether the node is in a cluster that was bootstrapped after the first one, without any of its data. */
+    /** Whether the node is in a cluster that was founded after the first one, without any of its data. */
     boolean isInAccidentalCluster() {
         return !cluster().isNone() && !world.intended.contains(cluster());
     }
@@ -409,7 +414,7 @@ final class SimNode {
         incarnation++;
         ReplicaId named = world.cells == null ? old : world.plan.regions().idOf(index);
         id = ReplicaId.of(
-                named.region(), named.node(), index + "x" + incarnation + (isStranger() ? "s" + strangerNumber : ""));
+                named.region(), named.node(), index + "x" + incarnation + (isForeign() ? "s" + foreignNumber : ""));
         store = with;
         startMode = mode;
     }

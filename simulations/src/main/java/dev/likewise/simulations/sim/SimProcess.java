@@ -109,7 +109,7 @@ final class SimProcess implements LinkDriver {
         node.damage.processStarted();
         tickLinks();
         tickShards();
-        if (world.erasing && !node.isStranger()) {
+        if (world.erasing && !node.isForeign()) {
             eraser.start();
         }
     }

@@ -287,7 +287,7 @@ final class SimRegion implements Region.Host {
                 .ifPresent(attempt::replay);
         world.regionInvariants.submitted(process, attempt);
         if (attempt.request.number % AWAITS_ALL_ONE_IN == AWAITS_ALL_ONE_IN - 1) {
-            world.copyInvariants.vouchesForAll(process, attempt);
+            world.durabilityInvariants.vouchesForAll(process, attempt);
             attempt.awaitsAllWrites = world.mutation.awaitsAllWrites();
         }
         process.deliver(attempt);
@@ -308,7 +308,7 @@ final class SimRegion implements Region.Host {
     public void respond(List<StepOutcome.WriteReply> replies, Durability durability) {
         for (Attempt attempt : Attempt.allOf(replies)) {
             world.regionInvariants.responded(node, attempt, durability);
-            world.copyInvariants.responded(node, attempt);
+            world.durabilityInvariants.responded(node, attempt);
             attempt.respond(durability);
             if (durability != Durability.NODE && world.disasters != null) {
                 world.disasters.mayLose(node, "a response");

@@ -153,14 +153,14 @@ final class SimReport {
         for (int node = 0; node < plan.nodes(); node++) {
             nodes.add(EventTrace.name(plan.regions().idOf(node)));
         }
-        String joiners = nodes.stream().skip(plan.bootstrapNodes()).collect(Collectors.joining(", "));
+        String joiners = nodes.stream().skip(plan.initialNodes()).collect(Collectors.joining(", "));
         Plan.Work work = plan.work();
         Plan.Network network = plan.network();
         field("Schedule", "%s, fault phase of %s", mode.label(), Text.seconds(plan.faultPhaseMillis() / 1e3));
         field(
                 "Cluster",
                 "%s%s; %s",
-                String.join(", ", nodes.subList(0, plan.bootstrapNodes())),
+                String.join(", ", nodes.subList(0, plan.initialNodes())),
                 joiners.isEmpty() ? "" : " (may join later: " + joiners + ")",
                 Text.count(plan.placement().shards(), "shard"));
         field(

@@ -49,7 +49,7 @@ class Simulation {
      */
     void run() {
         boot();
-        bootLater(world.nodes.subList(world.plan.bootstrapNodes(), world.nodes.size()), joins);
+        bootLater(world.nodes.subList(world.plan.initialNodes(), world.nodes.size()), joins);
         SeededRandom reading = joins.split();
         pageCheckers.forEach(checker -> checker.start(reading.split()));
         purgeCounterEntries(joins.split());
@@ -62,9 +62,9 @@ class Simulation {
         converge();
     }
 
-    /** Starts the bootstrap nodes. */
+    /** Starts the initial nodes. */
     final void boot() {
-        world.nodes.subList(0, world.plan.bootstrapNodes()).forEach(node -> world.time.afterMillis(0, node::boot));
+        world.nodes.subList(0, world.plan.initialNodes()).forEach(node -> world.time.afterMillis(0, node::boot));
         runFor(0);
     }
 
@@ -304,7 +304,7 @@ class Simulation {
             int machines = world.nodes.size() - plan.spares();
             world.nodes.subList(machines, world.nodes.size()).forEach(SimNode::destroy);
             boot();
-            bootLater(world.nodes.subList(world.plan.bootstrapNodes(), machines), boots);
+            bootLater(world.nodes.subList(world.plan.initialNodes(), machines), boots);
             purgeCounterEntries(boots.split());
             mirrors.forEach(mirror -> mirror.start(boots.split()));
             if (boots.chance(ERASURES_PERCENT)) {

@@ -61,7 +61,7 @@ final class StepScheduler implements Effects {
     void load(MemberTable members, Consumer<ShardView> views) {
         process.node.idempotencyRecords.reload(process.node.store());
         world.regionInvariants.synced(process.node);
-        world.copyInvariants.synced(process.node);
+        world.durabilityInvariants.synced(process.node);
         writers.forEach(writer -> writer.driver.load(process.node.store(), members, views));
     }
 
@@ -111,7 +111,7 @@ final class StepScheduler implements Effects {
                 }
             }
             world.regionInvariants.stepped(process.node, now, outcome, knowsSibling);
-            world.copyInvariants.stepped(outcome);
+            world.durabilityInvariants.stepped(outcome);
             return world.mutation.outcome(outcome, process.node.id);
         }
 
@@ -289,7 +289,7 @@ final class StepScheduler implements Effects {
             if (CommittedStep.sync(steps, process.node.store())) {
                 world.checker.synced(process.node);
                 world.regionInvariants.synced(process.node);
-                world.copyInvariants.synced(process.node);
+                world.durabilityInvariants.synced(process.node);
             }
             return true;
         } catch (StoreException e) {
@@ -309,7 +309,7 @@ final class StepScheduler implements Effects {
         if (process.isAlive()) {
             world.checker.released(process.node, outcome);
             world.regionInvariants.released(process, outcome);
-            world.copyInvariants.released(process, outcome);
+            world.durabilityInvariants.released(process, outcome);
             published.add(outcome);
             outcome.faults().forEach(process::handleFault);
             process.publish(outcome.view());

@@ -153,8 +153,8 @@ final class Swarm {
         all.add(now -> now.with(Plan.Regions.ONE_NODE_EACH));
         all.add(now -> now.withJoiners(0));
         all.add(now -> now.withJoiners(Math.max(0, now.joiners() - 1)));
-        all.add(now -> now.withBootstrapNodes(2));
-        all.add(now -> now.withBootstrapNodes(Math.max(1, now.bootstrapNodes() - 1)));
+        all.add(now -> now.withInitialNodes(2));
+        all.add(now -> now.withInitialNodes(Math.max(1, now.initialNodes() - 1)));
         all.add(now -> now.with(new ShardPlacement(1, 1)));
         all.add(now -> now.with(Plan.Network.RELIABLE));
         all.add(now -> now.with(Plan.Driver.QUICK));

@@ -34,7 +34,7 @@ final class TapRecovery {
     /** Starts on the next store if the node has joined and no recovered tap is in flight. */
     void proceed() {
         SimNode.DiskImage next = node.quarantinedStores().peekFirst();
-        if (next != null && !node.isStranger() && inFlight == 0 && !process.isJoining() && process.isAlive()) {
+        if (next != null && !node.isForeign() && inFlight == 0 && !process.isJoining() && process.isAlive()) {
             begin(next);
         }
     }

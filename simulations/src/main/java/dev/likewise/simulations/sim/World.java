@@ -58,9 +58,9 @@ final class World {
     final Counters counters = new Counters();
     final EventTrace trace;
     final List<SimNode> nodes = new ArrayList<>();
-    final List<SimNode> strangers = new ArrayList<>();
+    final List<SimNode> foreignNodes = new ArrayList<>();
 
-    /** The strangers that have started on copies of the members' disks. */
+    /** The foreign nodes that have started on copies of the members' disks. */
     final List<SimNode> copies = new ArrayList<>();
 
     /** All requests so far. Each retry is a separate request. */
@@ -76,7 +76,7 @@ final class World {
     final Set<ReplicaId> dismissed = new HashSet<>();
 
     final RegionInvariants regionInvariants = new RegionInvariants(this);
-    final CopyInvariants copyInvariants = new CopyInvariants(this);
+    final DurabilityInvariants durabilityInvariants = new DurabilityInvariants(this);
     final IdentityInvariants identity = new IdentityInvariants(this);
     final Invariants invariants;
 
@@ -109,7 +109,7 @@ final class World {
         network = new SimNetwork(this, random.split());
         crashes = new CrashInjector(this, random.split());
         for (int index = 0; index < plan.nodes(); index++) {
-            boolean joins = index >= plan.bootstrapNodes();
+            boolean joins = index >= plan.initialNodes();
             List<String> peers = joins ? donorsOf(random) : peersOf(index, random);
             nodes.add(new SimNode(
                     this,
@@ -126,18 +126,18 @@ final class World {
                 .forEach(node -> node.store().saveMembers(founded));
     }
 
-    /** If a link stays partitioned or a node stays down, discovery could never connect all bootstrap nodes. */
+    /** If a link stays partitioned or a node stays down, discovery could never connect all initial nodes. */
     private boolean discoversPeers() {
         return plan.links().discovery() && !plan.faults().needsAllPeers();
     }
 
-    /** Each bootstrap node has an earlier one as a peer, so that all are connected. Some have more peers. */
+    /** Each initial node has an earlier one as a peer, so that all are connected. Some have more peers. */
     private List<String> peersOf(int index, SeededRandom random) {
         TreeSet<String> peers = new TreeSet<>();
         if (index > 0) {
             peers.add(SimNode.addressOf(random.below(index)));
         }
-        for (int other = 0; other < plan.bootstrapNodes(); other++) {
+        for (int other = 0; other < plan.initialNodes(); other++) {
             if (random.chance(50) || !discoversPeers()) {
                 peers.add(SimNode.addressOf(other));
             }
@@ -145,14 +145,14 @@ final class World {
         return List.copyOf(peers);
     }
 
-    /** A joining node needs only one bootstrap node as a peer, provided that this node is certain to be reachable. */
+    /** A joining node needs only one initial node as a peer, provided that this node is certain to be reachable. */
     private List<String> donorsOf(SeededRandom random) {
         if (plan.faults().needsAllPeers()) {
-            return IntStream.range(0, plan.bootstrapNodes())
+            return IntStream.range(0, plan.initialNodes())
                     .mapToObj(SimNode::addressOf)
                     .toList();
         }
-        return List.of(SimNode.addressOf(random.below(plan.bootstrapNodes())));
+        return List.of(SimNode.addressOf(random.below(plan.initialNodes())));
     }
 
     SimNode node(int index) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * two nodes or in two regions. That covers every possible loss at once, and replays as well as new writes. {@link
  * DisasterInvariants} checks the result of the losses that a schedule actually injects.
  */
-final class CopyInvariants {
+final class DurabilityInvariants {
     private final World world;
 
     /** For each node, the newest register of each key that it has ever synced. */
@@ -30,7 +30,7 @@ final class CopyInvariants {
 
     private final Map<Attempt, Map<RegisterKey, LwwRegister>> vouchedFor = new HashMap<>();
 
-    CopyInvariants(World world) {
+    DurabilityInvariants(World world) {
         this.world = world;
     }
 
@@ -48,7 +48,7 @@ final class CopyInvariants {
 
     /** Marks everything in a node's store as durable. */
     void synced(SimNode node) {
-        for (int shard = 0; acks().isStrict() && !node.isStranger() && shard < world.shards(); shard++) {
+        for (int shard = 0; acks().isStrict() && !node.isForeign() && shard < world.shards(); shard++) {
             Map<RegisterKey, LwwRegister> held = synced.computeIfAbsent(node, first -> new HashMap<>());
             node.store()
                     .shard(shard)

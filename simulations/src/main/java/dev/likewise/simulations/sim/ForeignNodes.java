@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Starts nodes beside the cluster, with the name and the settings of one of its members. They are not among
  * {@link World#nodes}, because users never reach them, and they must not affect the cluster at all.
  */
-record Strangers(World world, SeededRandom random) {
+record ForeignNodes(World world, SeededRandom random) {
     /** Starts a second installation, which is then given the cluster's peers by mistake. */
     SimNode staging(SimNode member) {
         return start(member, node -> {
@@ -29,7 +29,7 @@ record Strangers(World world, SeededRandom random) {
     }
 
     /** Starts an empty node with the name of a member that is running. */
-    SimNode namesake(SimNode member) {
+    SimNode withSameName(SimNode member) {
         return start(member, node -> node.provision(StartMode.JOINING));
     }
 
@@ -41,7 +41,7 @@ record Strangers(World world, SeededRandom random) {
      */
     List<SimNode> copies(Map<SimNode, SimNode.DiskImage> images, boolean hasSameAddress, long firewallMillis) {
         List<String> ofCopies = images.keySet().stream()
-                .map(member -> "stranger" + member.index + ":7000")
+                .map(member -> SimNode.foreignAddressOf(member.index))
                 .toList();
         List<SimNode> copies = new ArrayList<>();
         images.forEach((member, image) -> copies.add(start(member, node -> {
@@ -58,11 +58,11 @@ record Strangers(World world, SeededRandom random) {
     }
 
     private SimNode start(SimNode member, Consumer<SimNode> install) {
-        world.counters.increment(Counters.Counter.STRANGERS);
+        world.counters.increment(Counters.Counter.FOREIGN_NODES);
         SimNode node = new SimNode(world, member.index, member.peers, StartMode.JOINING, random.split());
-        node.strangerNumber = world.counters.of(Counters.Counter.STRANGERS);
+        node.foreignNumber = world.counters.of(Counters.Counter.FOREIGN_NODES);
         install.accept(node);
-        (node.isCopy ? world.copies : world.strangers).add(node);
+        (node.isCopy ? world.copies : world.foreignNodes).add(node);
         node.boot();
         if (!node.isJoining()) {
             // The unlike is purged without the cluster, which would force its members to re-bootstrap.

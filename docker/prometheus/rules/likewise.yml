@@ -42,7 +42,7 @@ groups:
           max by (cluster, cell) (likewise:member:up) == 0
           and count by (cluster, cell) (max by (cluster, cell, region) (likewise:member:up)) > 1
       - record: likewise:replication:impaired
-        # The regions in which a node has recently seen a member that is down, cut off or not writable. A link that
+        # The regions in which a node has recently seen a member that is down, unreachable or not writable. A link that
         # flaps is no explanation, because it never stays down long enough for an alert.
         expr: |
           max by (job, instance, region) (last_over_time(likewise:member:state{state!~"self|serving"}[5m]))

@@ -1,7 +1,7 @@
 {{/*
 The init container that founds a cluster, if an operator has created /data/init. The request is on the volume and is
 used up at once, so neither a lost volume, nor an upgrade, nor a tool that applies the chart again can repeat it.
-Likewise, /data/restore requests a restore of the volume in place, and holds any further arguments.
+Similarly, /data/restore requests a restore of the volume in place, and holds any further arguments.
 */}}
 {{- define "likewise.init" -}}
 name: init

@@ -131,7 +131,7 @@ public final class BackupCommand extends ClientCommand {
         Optional.ofNullable(name).ifPresent(BackupCommand::checked);
         rejectUnless(name == null, "on a backup with a --name, which never expires", "--keep");
         rejectUnless(to.startsWith("s3://"), "without an s3:// location", ArchiveOptions.names());
-        Optional.ofNullable(keep).flatMap(ArchiveOptions::doubtAboutKeep).ifPresent(output::warning);
+        Optional.ofNullable(keep).flatMap(ArchiveOptions::keepWarning).ifPresent(output::warning);
         List<Source> sources = reachableNodes(output);
         try (ArchiveStorage storage = s3.open(LOCATION, to, trust(), shell.environment())) {
             BackupLocation location = new BackupLocation(storage);
@@ -302,8 +302,8 @@ public final class BackupCommand extends ClientCommand {
     }
 
     /**
-     * Time stops at the source's {@code asOf}. That consults the clocks of the other regions too, and keeps the backups
-     * that may be the only ones with the writes of another node.
+     * A backup must also have expired by the source's {@code asOf}. That consults the clocks of the other regions too,
+     * and keeps the backups that may be the only ones with the writes of another node.
      */
     private List<String> expired(BackupLocation location, Source source, String series, Instant now, Output output)
             throws IOException {
@@ -312,12 +312,13 @@ public final class BackupCommand extends ClientCommand {
             return List.of();
         }
         List<StoredBackup> all = location.scheduled(series);
-        all.stream()
-                .filter(backup -> backup.state() == State.UNREADABLE)
-                .forEach(
-                        backup -> output.warning(
-                                Text.printable(location.address(backup.path()))
-                                        + " is kept, because its manifest or its expiry is unreadable: delete it once you no longer need it"));
+        for (StoredBackup backup : all) {
+            if (backup.state() == State.UNREADABLE) {
+                output.warning(Text.printable(location.address(backup.path()))
+                        + " is kept, because its manifest or its expiry is unreadable: delete it once you no longer"
+                        + " need it");
+            }
+        }
         return all.stream()
                 .filter(backup -> backup.hasExpired(now) && backup.hasExpired(asOf.get()))
                 .map(StoredBackup::path)

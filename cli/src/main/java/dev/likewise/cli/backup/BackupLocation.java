@@ -233,7 +233,7 @@ public record BackupLocation(ArchiveStorage storage) {
         if (data.remove(path + "/" + MANIFEST)) {
             storage.delete(List.of(path + "/" + MANIFEST));
         }
-        // The name also removes an empty folder.
+        // Naming a file in db also removes that folder if it is already empty.
         storage.delete(Stream.concat(data.stream(), Stream.of(path + "/db/CURRENT"))
                 .distinct()
                 .toList());

@@ -46,7 +46,9 @@ public final class Rejected extends Failure {
         return problem.status();
     }
 
-    /** Returns the disabled feature that the request needs, or an empty string if it was rejected for another reason. */
+    /**
+     * Returns the disabled feature that the request needs, or an empty string if it was rejected for another reason.
+     */
     public String feature() {
         return problem.feature();
     }

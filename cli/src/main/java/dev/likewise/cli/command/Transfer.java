@@ -127,7 +127,9 @@ final class Transfer {
         }
     }
 
-    /** Fails if a relation in the file is undeclared or disabled, and names all disabled features. It writes nothing. */
+    /**
+     * Fails if a relation in the file is undeclared or disabled, and names all disabled features. It writes nothing.
+     */
     void requireAcceptedRelations(CellNodes node) {
         Set<String> disabled = new TreeSet<>();
         for (Dump.Entry example : dump.examplesOfRelations()) {

@@ -231,7 +231,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Enables all features. Adds visitors, unless the user has chosen an {@code auth} without them, which would reject their key. */
+    /** Enables all features and visitors by default. An {@code auth} without visitors would reject their key. */
     private Map<String, String> settingsWithDefaults() {
         Map<String, String> all = new TreeMap<>(settings);
         all.putIfAbsent("features", "all");

@@ -140,12 +140,12 @@ public final class NodeCommand extends BaseCommand {
         if (output.isJson()) {
             output.json(settings);
         } else {
-            settings.forEach((name, value) -> output.line(property(name, value)));
+            settings.forEach((name, value) -> output.line(settingLine(name, value)));
         }
     }
 
     /** A line of a settings file. A setting without a value becomes a comment. */
-    private static String property(String name, String value) {
+    private static String settingLine(String name, String value) {
         return value.isEmpty() ? "# " + name + "=" : name + "=" + value;
     }
 

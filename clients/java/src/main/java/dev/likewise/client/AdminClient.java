@@ -127,9 +127,9 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Permanently erases users and posts in all cells, and waits until every node has the removals on
-     * its disk, which usually takes 5 to 15 seconds. Other cells are called at their URLs in the cell map, with the same
-     * token, for which the role {@code privacy} suffices. Revoke the users' tokens first, and repeat a call that has failed.
+     * Permanently erases users and posts in all cells, and waits until every node has the removals on its disk, which
+     * usually takes 5 to 15 seconds. Other cells are called at their URLs in the cell map, with the same token, for
+     * which the role {@code privacy} suffices. Revoke the users' tokens first, and repeat a call that has failed.
      *
      * @return the erasure proofs in the given order, users first
      * @throws UnavailableException if a cell is unreachable, in which case nothing was erased

@@ -104,7 +104,9 @@ public final class Erasure {
         acceptedBy = replicas();
     }
 
-    /** Describes the nodes that have responded, such as {@code cluster prod, cell a, node us/us-1 at http://us-1:7080}. */
+    /**
+     * Describes the nodes that have responded, such as {@code cluster prod, cell a, node us/us-1 at http://us-1:7080}.
+     */
     public List<String> targets() {
         List<String> targets = new ArrayList<>();
         latest.forEach((part, response) -> targets.add("cluster "

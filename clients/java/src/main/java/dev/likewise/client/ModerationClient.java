@@ -80,7 +80,10 @@ public final class ModerationClient {
         return await(sender.send(request, json -> Json.read(json, Comment.class)));
     }
 
-    /** Stops all writes of a user that others can see, until a time or until {@link #liftBan}. It replaces an earlier ban. */
+    /**
+     * Stops all writes of a user that others can see, until a time or until {@link #liftBan}. It replaces an earlier
+     * ban.
+     */
     public Ban ban(String user, Optional<Instant> until) {
         Request request = Request.write("PUT", BANS + "/{account}", user)
                 .json(until.map(end -> Map.of("until", end.toString())).orElse(Map.of()));

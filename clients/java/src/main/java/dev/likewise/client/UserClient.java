@@ -113,7 +113,9 @@ public final class UserClient {
         return Listing.likers(sender, user, post, Optional.empty());
     }
 
-    /** Lists the users who have given a post one reaction, in the same order. Pages of a rare reaction are often empty. */
+    /**
+     * Lists the users who have given a post one reaction, in the same order. Pages of a rare reaction are often empty.
+     */
     public Listing<Listing.Entry> likers(String post, String reaction) {
         return Listing.likers(sender, user, post, Optional.of(reaction));
     }

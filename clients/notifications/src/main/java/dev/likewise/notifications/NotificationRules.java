@@ -159,8 +159,8 @@ public final class NotificationRules {
     }
 
     /**
-     * Handles a change of a user's ban. While it is in effect, none of the user's activities notifies, even one that was
-     * written before it, or in a region that it had not reached.
+     * Handles a change of a user's ban. While it is in effect, none of the user's activities notifies, even one that
+     * was written before it, or in a region that it had not reached.
      *
      * @param value the ban as in the change feed, or empty if it was lifted
      */
@@ -468,7 +468,10 @@ public final class NotificationRules {
         return source() + "-" + Long.toString(rows.notifierState().nextNumber(now), Character.MAX_RADIX);
     }
 
-    /** A banned user is hidden from everybody, and one whom a post's author has blocked from everybody under it (ADR 0053). */
+    /**
+     * A banned user is hidden from everybody, and one whom a post's author has blocked from everybody under it (ADR
+     * 0053).
+     */
     private boolean isHidden(String actor, String recipient, String postAuthor) {
         return rows.isBanned(actor, now)
                 || isListed(Relation.BLOCKS, recipient, actor)

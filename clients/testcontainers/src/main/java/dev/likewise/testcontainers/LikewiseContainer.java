@@ -39,7 +39,9 @@ public class LikewiseContainer extends GenericContainer<LikewiseContainer> {
         waitingFor(Wait.forHttp("/readyz?for=writes").forPort(ADMIN_PORT).withStartupTimeout(Duration.ofMinutes(2)));
     }
 
-    /** Replaces a setting of {@code docs/reference/configuration.md}, as in {@code withSetting("features", "comments")}. */
+    /**
+     * Replaces a setting of {@code docs/reference/configuration.md}, as in {@code withSetting("features", "comments")}.
+     */
     public LikewiseContainer withSetting(String name, String... values) {
         if (values.length == 0) {
             throw new IllegalArgumentException(name + ": no value (expected: at least one, such as true for a flag)");

@@ -92,7 +92,8 @@ final class BenchOptions {
             paramLabel = "N",
             description =
                     "Likes in a preloaded store (default: 10 million in feed, 50 million in"
-                            + " soak, and 100 million in large-store; with --slow-disk, 200 million in soak and 8 million in large-store).")
+                            + " soak, and 100 million in large-store; with --slow-disk, 200 million in soak and"
+                            + " 8 million in large-store).")
     Integer likes;
 
     @Option(

@@ -59,18 +59,24 @@ final class Nodes implements Server {
      * @param siblings the number of nodes in the first region; each other region has one
      * @param measuresAll whether the other regions also get load and have their CPU time measured
      * @param settings each as {@code name=value}
-     * @param wrappers the command prefix of the nodes in the first region, and that of the others
+     * @param wrapper the command prefix of the nodes in the first region
+     * @param remoteWrapper that of the nodes in the other regions
      */
     record Topology(
-            int siblings, int otherRegions, boolean measuresAll, List<String> settings, List<List<String>> wrappers) {
+            int siblings,
+            int otherRegions,
+            boolean measuresAll,
+            List<String> settings,
+            List<String> wrapper,
+            List<String> remoteWrapper) {
         Topology(int siblings, int otherRegions, boolean measuresAll, List<String> settings) {
-            this(siblings, otherRegions, measuresAll, settings, List.of(List.of(), List.of()));
+            this(siblings, otherRegions, measuresAll, settings, List.of(), List.of());
         }
 
         /** Returns a copy with more settings, and with these wrappers. */
         Topology with(List<String> more, List<String> first, List<String> others) {
             List<String> all = Stream.concat(settings.stream(), more.stream()).toList();
-            return new Topology(siblings, otherRegions, measuresAll, all, List.of(first, others));
+            return new Topology(siblings, otherRegions, measuresAll, all, first, others);
         }
 
         static Topology region(int siblings, List<String> settings) {
@@ -92,10 +98,10 @@ final class Nodes implements Server {
         for (int i = 1; i <= topology.siblings(); i++) {
             int port = NodeProcess.freePort(HOST);
             redis.add(Server.address(port));
-            add("r1", i, topology.settings(), topology.wrappers().get(0)).with("--redis=" + HOST + ":" + port);
+            add("r1", i, topology.settings(), topology.wrapper()).with("--redis=" + HOST + ":" + port);
         }
         for (int region = 2; region <= 1 + topology.otherRegions(); region++) {
-            add("r" + region, 1, topology.settings(), topology.wrappers().get(1));
+            add("r" + region, 1, topology.settings(), topology.remoteWrapper());
         }
         measured = List.copyOf(topology.measuresAll() ? all : all.subList(0, topology.siblings()));
         start(all);

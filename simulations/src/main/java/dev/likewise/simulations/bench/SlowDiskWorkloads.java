@@ -151,7 +151,10 @@ final class SlowDiskWorkloads {
         regions.forEach(Nodes::stop);
     }
 
-    /** Likes as a site sends them: over TLS, each with a new token and an idempotency key, and replicated to a second region. */
+    /**
+     * Likes as a site sends them: over TLS, each with a new token and an idempotency key, and replicated to a second
+     * region.
+     */
     private void compareSignedIn(List<Nodes> regions) throws IOException {
         begin("signed in");
         Protocol protocol = Protocol.signedIn(IdentityProvider.ES256, IdFormat.REALISTIC);

@@ -23,7 +23,9 @@ abstract class Traffic {
 
     private static final int SCATTERED_USERS = 1_000_000;
 
-    /** The posts below {@link #POSTS_MAX} belong to a {@link PreloadedStore}, which needs the same posts in each run. */
+    /**
+     * The posts below {@link #POSTS_MAX} belong to a {@link PreloadedStore}, which needs the same posts in each run.
+     */
     private static final AtomicInteger UNUSED_POST = new AtomicInteger(POSTS_MAX);
 
     /** The current tap of one connection, and the connection's state. */
@@ -160,7 +162,10 @@ abstract class Traffic {
         };
     }
 
-    /** The data of a {@link PreloadedStore} with short ids: one user after the other likes {@link #LIKES_PER_READER} posts. */
+    /**
+     * The data of a {@link PreloadedStore} with short ids: one user after the other likes {@link #LIKES_PER_READER}
+     * posts.
+     */
     static Traffic feedLikes(int posts) {
         return new Traffic(0, posts, IdFormat.SHORT) {
             private final int[] liked = new int[LIKES_PER_READER];
@@ -180,7 +185,8 @@ abstract class Traffic {
 
     /**
      * The data of a {@link PreloadedStore} with realistic ids: all posts get the same share of so many likes, and each
-     * user has {@link #LIKES_PER_READER}. One post follows the other, so that the fill does not read counters from disk.
+     * user has {@link #LIKES_PER_READER}. One post follows the other, so that the fill does not read counters from
+     * disk.
      */
     static Traffic evenLikes(int posts, int likes) {
         int readers = likes / LIKES_PER_READER;

@@ -59,7 +59,9 @@ public final class SlowDisk {
         Files.setPosixFilePermissions(control, PosixFilePermissions.fromString("rw-rw-rw-"));
     }
 
-    /** Returns a command prefix that runs the rest of the command on this disk, with these other preloaded libraries. */
+    /**
+     * Returns a command prefix that runs the rest of the command on this disk, with these other preloaded libraries.
+     */
     public List<String> wrapper(String... others) {
         return List.of(
                 "env", "SLOW_DISK=" + control, ("LD_PRELOAD=" + library + " " + String.join(" ", others)).strip());

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 
 /**
  * Users who comment, reply, like, report, block and read through the gateways. The production {@link Discussion},
- * {@link CommentWrites} and {@link AuthorRules} decide what they see and write. A request is not retried, so it may fail.
+ * {@link CommentWrites} and {@link AuthorRules} decide what they see and write. A request is not retried, so it may
+ * fail.
  */
 final class CellDiscussions {
     /** {@link CellErasures} erases the first of these posts, and any of these users. */

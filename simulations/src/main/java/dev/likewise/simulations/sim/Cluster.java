@@ -138,7 +138,9 @@ final class Cluster {
         restored.boot();
     }
 
-    /** Resumes a snapshot of a running node, with its memory, on another machine. No handshake can tell the two apart. */
+    /**
+     * Resumes a snapshot of a running node, with its memory, on another machine. No handshake can tell the two apart.
+     */
     void cloneMachine(MemoryNodeStore disk, int node, int machine) {
         world.node(machine).provisionWith(disk.copy(), world.node(node).id);
         world.node(machine).resumesRun = true;

@@ -22,7 +22,9 @@ final class Counters {
         FAILOVERS("failovers"),
         /** Attempts that were served from an idempotency record. */
         REPLAYS("replays"),
-        /** This counter and the next count the writes that a strict value of {@code acks} has acknowledged or failed. */
+        /**
+         * This counter and the next count the writes that a strict value of {@code acks} has acknowledged or failed.
+         */
         COPIES_CONFIRMED("copies_confirmed"),
         UNCONFIRMED("writes_unconfirmed"),
         FRAMES_LOST("frames_lost"),

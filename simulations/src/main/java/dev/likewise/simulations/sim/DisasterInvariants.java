@@ -213,7 +213,10 @@ final class DisasterInvariants implements World.Checker {
         }
     }
 
-    /** Notes that a node has a new store. An operator may have let it undo removals, and a rolled-back disk has forgotten some. */
+    /**
+     * Notes that a node has a new store. An operator may have let it undo removals, and a rolled-back disk has
+     * forgotten some.
+     */
     void rebuilds(SimNode node, ReplicaId old) {
         boolean remembers = !world.duplicated.contains(old) && !forced.contains(old);
         purgedBy.put(node.id, new HashMap<>(remembers ? purgedBy.getOrDefault(old, Map.of()) : Map.of()));

@@ -45,7 +45,9 @@ final class Disasters {
         FORK,
         /** Restores an older copy of the disk as a backup, and lets the node join its cluster again. */
         RESTORE,
-        /** Starts a current copy of the disk on another machine, which its peers may not be able to tell from a move. */
+        /**
+         * Starts a current copy of the disk on another machine, which its peers may not be able to tell from a move.
+         */
         COPY,
         /** Partitions two nodes from the rest, destroys the disk of one, and retires the other while it is running. */
         LOSE_AND_RETIRE,
@@ -302,7 +304,10 @@ final class Disasters {
         }
     }
 
-    /** Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. If responses promise two regions, it destroys the node's region. */
+    /**
+     * Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. If
+     * responses promise two regions, it destroys the node's region.
+     */
     void mayLose(SimNode node, String event) {
         if (!plan.equals(Plan.NOTHING) && random.chance(LOST_AFTER_RESPONSE_PERCENT)) {
             world.time.after(0, () -> {

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 
 /**
  * The promise of the strict values of {@code acks}: destroying any one node, or any one region, loses no acknowledged
- * write. At each response, it checks that the register which the response vouches for, or a newer one, has been synced on
- * two nodes or in two regions. That covers every possible loss at once, and replays as well as new writes. {@link
- * DisasterInvariants} checks the result of the losses that a schedule actually injects.
+ * write. At each response, it checks that the register which the response vouches for, or a newer one, has been synced
+ * on two nodes or in two regions. That covers every possible loss at once, and replays as well as new writes.
+ * {@link DisasterInvariants} checks the result of the losses that a schedule actually injects.
  */
 final class DurabilityInvariants {
     private final World world;
@@ -22,7 +22,9 @@ final class DurabilityInvariants {
     /** For each node, the newest register of each key that it has ever synced. */
     private final Map<SimNode, Map<RegisterKey, LwwRegister>> synced = new HashMap<>();
 
-    /** For each key, the newest tombstone that has been purged. All members had it then, and later ones never get it. */
+    /**
+     * For each key, the newest tombstone that has been purged. All members had it then, and later ones never get it.
+     */
     private final Map<RegisterKey, LwwRegister> purged = new HashMap<>();
 
     /** For each process, the registers that it has written and made visible. */

@@ -143,7 +143,9 @@ record OnCallOperator(World world, DisasterInvariants invariants) {
                 .ifPresent(choice -> join(choice.getKey(), choice.getValue()));
     }
 
-    /** If two branches began on the same state, each side takes the other for the copy. The first node's side is kept. */
+    /**
+     * If two branches began on the same state, each side takes the other for the copy. The first node's side is kept.
+     */
     private boolean blamesTheOtherSide(SimNode node, Conflict conflict) {
         SimNode first = world.disasters.members().get(0);
         return conflict.kind() == Conflict.Kind.PEER_IS_COPY

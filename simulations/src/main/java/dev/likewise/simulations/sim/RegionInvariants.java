@@ -247,7 +247,9 @@ final class RegionInvariants {
 
     // ---- without faults ----
 
-    /** Returns whether each node's home nodes are exactly the nodes of its region that it can reach and that can write. */
+    /**
+     * Returns whether each node's home nodes are exactly the nodes of its region that it can reach and that can write.
+     */
     boolean homesAgree() {
         List<SimNode> running =
                 world.nodes.stream().filter(node -> node.process() != null).toList();

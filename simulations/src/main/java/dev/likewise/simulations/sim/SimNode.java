@@ -345,8 +345,7 @@ final class SimNode {
         crash(0, false);
         damage.clear();
         ReplicaId old = id;
-        begin(store, id, StartMode.INITIALIZED);
-        store.saveMembers(world.mutation.restoredMembers(store.members(), id));
+        foundClusterOnStore();
         world.identity.lastCopies.add(id);
         world.disasters.invariants.rebuilds(this, old);
         if (isIntended) {
@@ -358,9 +357,13 @@ final class SimNode {
     /** Runs {@code likewise restore}, and later {@code likewise cluster join}. No process may be running. */
     void restoreToJoin(DiskImage backup, ClusterId cluster) {
         provisionWith(backup.store().copy(), backup.id());
+        foundClusterOnStore();
+        toJoin = Optional.of(cluster).filter(target -> !target.isNone());
+    }
+
+    private void foundClusterOnStore() {
         begin(store, id, StartMode.INITIALIZED);
         store.saveMembers(world.mutation.restoredMembers(store.members(), id));
-        toJoin = Optional.of(cluster).filter(target -> !target.isNone());
     }
 
     boolean isForeign() {

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Finds what a test needs besides the JDK. If it is missing, the test is skipped with a message that names the remedy,
- * and {@code .ci/check-reports} fails the full suite for a missing program. Tests of the default build must not use this
- * class.
+ * and {@code .ci/check-reports} fails the full suite for a missing program. Tests of the default build must not use
+ * this class.
  */
 public final class Prerequisites {
     /** Debian installs servers in directories that are only on the path of root. */

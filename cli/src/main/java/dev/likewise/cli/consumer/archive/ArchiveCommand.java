@@ -71,7 +71,7 @@ public final class ArchiveCommand extends ConsumerCommand {
             throw Failure.usage("--flush-every: out of range (expected: more than 0, and at most --export-every)");
         }
         rejectUnless(to.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
-        ArchiveOptions.doubtAboutKeep(keep).ifPresent(LoggerFactory.getLogger(ArchiveCommand.class)::warn);
+        ArchiveOptions.keepWarning(keep).ifPresent(LoggerFactory.getLogger(ArchiveCommand.class)::warn);
         Archiver.Schedule schedule = new Archiver.Schedule(flushEvery, exportEvery, keep);
         try (ArchiveStorage target = options.open("archive", to, trust(), shell.environment())) {
             new Archiver(new Archive(target), schedule, follower, Clock.systemUTC(), shell.time(), meters).run();

@@ -43,7 +43,7 @@ public final class ArchiveOptions {
     }
 
     /** Returns a warning for a {@code --keep} that is probably a typing mistake, such as 7s for 7d. */
-    public static Optional<String> doubtAboutKeep(Duration keep) {
+    public static Optional<String> keepWarning(Duration keep) {
         return keep.toHours() > 0
                 ? Optional.empty()
                 : Optional.of("--keep " + Units.PERIOD.format(keep.toMillis())

@@ -119,8 +119,8 @@ public final class IndexedHistory {
     }
 
     /**
-     * Returns whether destroyed disks may have had all copies of a tap. Unless the whole region is destroyed, it loses one
-     * disk at a time, so a tap on two disks is safe.
+     * Returns whether destroyed disks may have had all copies of a tap. Unless the whole region is destroyed, it loses
+     * one disk at a time, so a tap on two disks is safe.
      */
     boolean isAtRisk(HistoryEvent.Tap tap) {
         return mayBeLostWithRegion(tap.node(), tap.begin(), tap.end())

@@ -22,7 +22,9 @@ final class Counters {
         FAILOVERS("failovers"),
         /** Attempts that were served from an idempotency record. */
         REPLAYS("replays"),
-        /** This counter and the next count the writes that a strict value of {@code acks} has acknowledged or failed. */
+        /**
+         * This counter and the next count the writes that a strict value of {@code acks} has acknowledged or failed.
+         */
         COPIES_CONFIRMED("copies_confirmed"),
         UNCONFIRMED("writes_unconfirmed"),
         FRAMES_LOST("frames_lost"),
@@ -57,7 +59,7 @@ final class Counters {
         RESTORED("disks_restored"),
         COPIED("disks_copied"),
         DAMAGED("disks_damaged"),
-        STRANGERS("strangers_started"),
+        FOREIGN_NODES("foreign_nodes_started"),
         INTERVENTIONS("operator_interventions"),
         RETIRED("replicas_retired"),
         LOST_AFTER_RESPONSE("disks_lost_after_response"),

@@ -45,7 +45,9 @@ final class Disasters {
         FORK,
         /** Restores an older copy of the disk as a backup, and lets the node join its cluster again. */
         RESTORE,
-        /** Starts a current copy of the disk on another machine, which its peers may not be able to tell from a move. */
+        /**
+         * Starts a current copy of the disk on another machine, which its peers may not be able to tell from a move.
+         */
         COPY,
         /** Partitions two nodes from the rest, destroys the disk of one, and retires the other while it is running. */
         LOSE_AND_RETIRE,
@@ -87,7 +89,7 @@ final class Disasters {
         }
     }
 
-    final Strangers strangers;
+    final ForeignNodes foreignNodes;
     final DisasterInvariants invariants;
     private final World world;
     private final Plan plan;
@@ -112,7 +114,7 @@ final class Disasters {
         this.plan = plan;
         this.invariants = invariants;
         this.random = random;
-        this.strangers = new Strangers(world, random);
+        this.foreignNodes = new ForeignNodes(world, random);
     }
 
     void start() {
@@ -199,11 +201,11 @@ final class Disasters {
             case RESTORE -> saved(node).ifPresent(disk -> restore(node, disk));
             case COPY -> spare().ifPresent(spare -> copy(node, spare));
             case LOSE_AND_RETIRE -> loseAndRetire(node);
-            case STAGING -> afterMillis(500, ISOLATED_MAX_MILLIS, strangers.staging(node)::destroy);
+            case STAGING -> afterMillis(500, ISOLATED_MAX_MILLIS, foreignNodes.staging(node)::destroy);
             case RESTORE_TEST ->
                 saved(node)
                         .ifPresent(disk ->
-                                afterMillis(500, ISOLATED_MAX_MILLIS, strangers.restoredCopy(node, disk)::destroy));
+                                afterMillis(500, ISOLATED_MAX_MILLIS, foreignNodes.restoredCopy(node, disk)::destroy));
             case RETIRE_CARELESSLY -> retireCarelessly(random.between(2, 4));
             case DAMAGE -> damage(node);
             case REHEARSAL -> rehearse(node);
@@ -302,7 +304,10 @@ final class Disasters {
         }
     }
 
-    /** Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. If responses promise two regions, it destroys the node's region. */
+    /**
+     * Sometimes destroys a node's disk right after an event, such as a response that promised a second copy. If
+     * responses promise two regions, it destroys the node's region.
+     */
     void mayLose(SimNode node, String event) {
         if (!plan.equals(Plan.NOTHING) && random.chance(LOST_AFTER_RESPONSE_PERCENT)) {
             world.time.after(0, () -> {
@@ -454,7 +459,7 @@ final class Disasters {
             }
         }
         int firewallMillis = random.pick(0, 0, 500, ISOLATED_MAX_MILLIS);
-        for (SimNode copy : strangers.copies(images, random.chance(25), firewallMillis)) {
+        for (SimNode copy : foreignNodes.copies(images, random.chance(25), firewallMillis)) {
             afterMillis(firewallMillis + 500, firewallMillis + ISOLATED_MAX_MILLIS, copy::destroy);
         }
     }
@@ -484,7 +489,7 @@ final class Disasters {
                 node.crash();
                 ReplicaId old = node.id;
                 node.rebootstrap(successor);
-                if (node.isStranger()) {
+                if (node.isForeign()) {
                     afterMillis(1, 500, node::boot);
                     return;
                 }

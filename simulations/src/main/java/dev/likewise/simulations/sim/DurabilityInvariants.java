@@ -12,17 +12,19 @@ import java.util.TreeMap;
 
 /**
  * The promise of the strict values of {@code acks}: destroying any one node, or any one region, loses no acknowledged
- * write. At each response, it checks that the register which the response vouches for, or a newer one, has been synced on
- * two nodes or in two regions. That covers every possible loss at once, and replays as well as new writes. {@link
- * DisasterInvariants} checks the result of the losses that a schedule actually injects.
+ * write. At each response, it checks that the register which the response vouches for, or a newer one, has been synced
+ * on two nodes or in two regions. That covers every possible loss at once, and replays as well as new writes.
+ * {@link DisasterInvariants} checks the result of the losses that a schedule actually injects.
  */
-final class CopyInvariants {
+final class DurabilityInvariants {
     private final World world;
 
     /** For each node, the newest register of each key that it has ever synced. */
     private final Map<SimNode, Map<RegisterKey, LwwRegister>> synced = new HashMap<>();
 
-    /** For each key, the newest tombstone that has been purged. All members had it then, and later ones never get it. */
+    /**
+     * For each key, the newest tombstone that has been purged. All members had it then, and later ones never get it.
+     */
     private final Map<RegisterKey, LwwRegister> purged = new HashMap<>();
 
     /** For each process, the registers that it has written and made visible. */
@@ -30,7 +32,7 @@ final class CopyInvariants {
 
     private final Map<Attempt, Map<RegisterKey, LwwRegister>> vouchedFor = new HashMap<>();
 
-    CopyInvariants(World world) {
+    DurabilityInvariants(World world) {
         this.world = world;
     }
 
@@ -48,7 +50,7 @@ final class CopyInvariants {
 
     /** Marks everything in a node's store as durable. */
     void synced(SimNode node) {
-        for (int shard = 0; acks().isStrict() && !node.isStranger() && shard < world.shards(); shard++) {
+        for (int shard = 0; acks().isStrict() && !node.isForeign() && shard < world.shards(); shard++) {
             Map<RegisterKey, LwwRegister> held = synced.computeIfAbsent(node, first -> new HashMap<>());
             node.store()
                     .shard(shard)

@@ -1071,7 +1071,7 @@ paths:
       summary: List the most liked posts of the last minute
       description: |
         Covers all regions and omits posts with hidden counts. Requires the scope `trending:read`, unless the setting
-        `trending-visibility` is `everyone`. `docs/reference/viewers.md` describes the accuracy.
+        `trending-visibility` is `everyone`. `docs/how-to/integrate/viewers.md` describes the accuracy.
 
         On a node's admin port, no scope is needed and the posts are ranked by `taps_per_second`, which only that port
         reports. That list includes posts with hidden counts, but not likes of comments.

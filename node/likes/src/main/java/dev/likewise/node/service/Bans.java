@@ -60,7 +60,7 @@ public final class Bans implements Reads.CountWatch, AutoCloseable {
      * May block as the reader does.
      */
     public Optional<Ban> read(RegisterReader from, String user) {
-        return services.settings().features().has(FeatureName.COMMENTS)
+        return services.isEnabled(FeatureName.COMMENTS)
                 ? Ban.inEffect(from.register(Ban.key(user)), services.clock().instant())
                 : Optional.empty();
     }

@@ -66,7 +66,7 @@ public final class CommentsFeature implements Feature, PostExtra {
         AuthorRules rules = new AuthorRules();
         rankings = new Rankings(shared.reader(), services.reads(), services.supervisor());
         counts = new CommentCounts(shared.reader(), self);
-        if (services.settings().features().has(FeatureName.COMMENTS)) {
+        if (services.isEnabled(FeatureName.COMMENTS)) {
             services.reads().derive(counts);
             Fingerprint.warmUp();
         }

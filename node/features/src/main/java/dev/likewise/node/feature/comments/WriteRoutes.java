@@ -74,8 +74,16 @@ public final class WriteRoutes {
     private final ReplicaId self;
     private final KeyedLock<Claim> claims = new KeyedLock<>();
 
-    /** A user's idempotency key, or the id in a request. */
-    private record Claim(String user, String key) {}
+    /**
+     * Identifies the retries of one new comment, which run one at a time so that only the first is charged.
+     *
+     * @param key the id in the request, or its idempotency key
+     */
+    public record Claim(String user, String key) {
+        public static Claim of(String user, IdempotencyKey key) {
+            return new Claim(user, textOf(key));
+        }
+    }
 
     public record CommentBody(
             String text,
@@ -156,7 +164,7 @@ public final class WriteRoutes {
                     releasing -> services.pool().run(releasing, () -> addByUsersId(newComment, id.get(), releasing)));
         } else if (key.isPresent()) {
             claims.acquire(
-                    new Claim(user, key.get().high() + " " + key.get().low()),
+                    Claim.of(user, key.get()),
                     exchange,
                     releasing -> services.pool().run(releasing, () -> addByKey(newComment, key.get(), releasing)));
         } else {
@@ -248,8 +256,13 @@ public final class WriteRoutes {
             throw IdempotencyKeys.keyReused(TapRoute.KEY_HEADER);
         }
         String id =
-                newComment.idFor(idempotencyRecord.outcome().version().time().millis(), key.high() + " " + key.low());
+                newComment.idFor(idempotencyRecord.outcome().version().time().millis(), textOf(key));
         addIfAbsent(newComment, id, Optional.of(idempotencyRecord), responder);
+    }
+
+    /** Comment ids are derived from this text, so it must not change. */
+    private static String textOf(IdempotencyKey key) {
+        return key.high() + " " + key.low();
     }
 
     /** Adds a comment unless its id already exists. */

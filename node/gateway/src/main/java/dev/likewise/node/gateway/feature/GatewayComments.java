@@ -18,6 +18,7 @@ import dev.likewise.node.feature.comments.CommentRoute;
 import dev.likewise.node.feature.comments.CommentsFeature;
 import dev.likewise.node.feature.comments.ModerationList;
 import dev.likewise.node.feature.comments.WriteRoutes;
+import dev.likewise.node.feature.comments.WriteRoutes.Claim;
 import dev.likewise.node.gateway.CellResponses;
 import dev.likewise.node.gateway.Cells;
 import dev.likewise.node.gateway.FetchedValues;
@@ -70,9 +71,6 @@ public final class GatewayComments implements Feature, PostExtra {
 
     private final KeyedLock<Claim> claims = new KeyedLock<>();
 
-    /** The id or the idempotency key of a user's new comment. Its retries take turns, so that only one is charged. */
-    private record Claim(String user, String key) {}
-
     public GatewayComments(Cells cells, SharedServices shared) {
         this.shared = shared;
         this.services = shared.services();
@@ -112,15 +110,9 @@ public final class GatewayComments implements Feature, PostExtra {
                 throw services.credentials().missing();
             }
             route.requireScope(request, services.credentials());
-            Optional<String> key = route == CommentRoute.ADD
-                    ? sentId(request)
-                            .or(() -> TapRoute.idempotencyKey(request).map(sent -> sent.high() + " " + sent.low()))
-                    : Optional.empty();
-            if (key.isPresent()) {
-                claims.acquire(
-                        new Claim(request.caller().user(), key.get()),
-                        responder,
-                        releasing -> respond(route, request, releasing));
+            Optional<Claim> claim = route == CommentRoute.ADD ? claimOf(request) : Optional.empty();
+            if (claim.isPresent()) {
+                claims.acquire(claim.get(), responder, releasing -> respond(route, request, releasing));
             } else {
                 respond(route, request, responder);
             }
@@ -132,17 +124,11 @@ public final class GatewayComments implements Feature, PostExtra {
                 CellResponses.traced(request.context(), span -> {
                     ForwardedRead.Builder call =
                             request.toCell(rates.clientOf(request)).setOrigin(span.toOrigin());
-                    return dispatch(route, request, responder, call);
+                    return route.isModerationList()
+                            ? list(ModerationList.of(route, request, cursors), call.getClient())
+                            : relay(route, request, responder, call);
                 }),
                 responder);
-    }
-
-    private CompletableFuture<Response> dispatch(
-            CommentRoute route, Request request, Responder responder, ForwardedRead.Builder call) {
-        if (route.isModerationList()) {
-            return list(ModerationList.of(route, request, cursors), call.getClient());
-        }
-        return relay(ownerOf(request), route, request, responder, call);
     }
 
     /** Returns the post or the user whose cell runs a request. */
@@ -163,7 +149,8 @@ public final class GatewayComments implements Feature, PostExtra {
      * because {@link Cells#execute} does not resend it.
      */
     private CompletableFuture<Response> relay(
-            String owner, CommentRoute route, Request request, Responder responder, ForwardedRead.Builder call) {
+            CommentRoute route, Request request, Responder responder, ForwardedRead.Builder call) {
+        String owner = ownerOf(request);
         String user = request.caller().user();
         boolean dependsOnKey = dependsOnKey(route, request);
         AtomicReference<ReplicaId> node = new AtomicReference<>();
@@ -227,6 +214,13 @@ public final class GatewayComments implements Feature, PostExtra {
                             .toList();
                     return query.respond(parts, missing, cursors);
                 }));
+    }
+
+    private static Optional<Claim> claimOf(Request request) {
+        String user = request.caller().user();
+        return sentId(request)
+                .map(id -> new Claim(user, id))
+                .or(() -> TapRoute.idempotencyKey(request).map(key -> Claim.of(user, key)));
     }
 
     private static Optional<String> sentId(Request request) {

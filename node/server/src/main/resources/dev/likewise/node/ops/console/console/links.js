@@ -1,5 +1,5 @@
 // Combines the responses of all nodes into link states, partitions and convergence.
-import { allNodes, hasSiblings, model, nodesOf, regionOf } from "./state.js";
+import { allNodes, hasSiblings, model, nodesOf } from "./state.js";
 
 /** Returns the faults from one node to another, combined from both ends of the link. */
 function nodeLink(of, from, to) {

@@ -50,28 +50,28 @@ final class Queries {
     }
 
     /** Returns the reply to a command, which may be an error. This is a read in the sense of {@link RegisterReader#run}. */
-    Object reply(Command command, Handshake session, RegisterReader reader) {
+    Object reply(Command command, Handshake handshake, RegisterReader reader) {
         try {
             return switch (command.verb()) {
-                case SISMEMBER -> liked(command, session, reader).get(0);
-                case SMISMEMBER -> liked(command, session, reader);
-                case SCARD -> count(subject(command, 1, session), reader).orElseThrow(Queries::hidden);
-                case GET -> countText(subject(command, 1, session), reader);
+                case SISMEMBER -> liked(command, handshake, reader).get(0);
+                case SMISMEMBER -> liked(command, handshake, reader);
+                case SCARD -> count(subject(command, 1, handshake), reader).orElseThrow(Queries::hidden);
+                case GET -> countText(subject(command, 1, handshake), reader);
                 case MGET ->
-                    prefetched(command, session, reader).stream()
+                    prefetched(command, handshake, reader).stream()
                             .map(subject -> reader.ifAvailable(() -> count(subject, reader))
                                     .flatMap(count -> count)
                                     .map(Object::toString)
                                     .orElse(null))
                             .toList();
                 case EXISTS ->
-                    prefetched(command, session, reader).stream()
+                    prefetched(command, handshake, reader).stream()
                             .filter(subject -> exists(subject, reader))
                             .count();
-                case TYPE -> exists(subject(command, 1, session), reader) ? Replies.Status.SET : Replies.Status.NONE;
-                case SMEMBERS, SINTER -> intersection(command, session, reader);
-                case SRANDMEMBER -> randomMembers(command, session, reader);
-                case SSCAN -> scan(command, session, reader);
+                case TYPE -> exists(subject(command, 1, handshake), reader) ? Replies.Status.SET : Replies.Status.NONE;
+                case SMEMBERS, SINTER -> intersection(command, handshake, reader);
+                case SRANDMEMBER -> randomMembers(command, handshake, reader);
+                case SSCAN -> scan(command, handshake, reader);
                 default -> throw new IllegalStateException("invariant broken: not a query: " + command.verb());
             };
         } catch (RedisError e) {
@@ -80,7 +80,7 @@ final class Queries {
     }
 
     /** Parses a key, and checks that the caller may read what the command reveals of it. */
-    Subject subject(Command command, int index, Handshake session) {
+    Subject subject(Command command, int index, Handshake handshake) {
         Subject subject = command.subject(index, relations);
         View view = switch (command.verb()) {
             case SCARD, GET, MGET, EXISTS, TYPE -> View.USER_COUNT;
@@ -89,15 +89,15 @@ final class Queries {
         };
         // The scope of this port is the one that writes likes, which includes learning whether a write changed one.
         if (!(command.isWrite() && subject.isLikesOfPost())) {
-            visibility.missingScope(session.caller(), subject.relation(), view).ifPresent(scope -> {
-                throw session.refuse(session.caller(), command.verb(), "NOPERM the token lacks the scope " + scope);
+            visibility.missingScope(handshake.caller(), subject.relation(), view).ifPresent(scope -> {
+                throw handshake.refuse(handshake.caller(), command.verb(), "NOPERM the token lacks the scope " + scope);
             });
         }
         return subject;
     }
 
-    private List<Integer> liked(Command command, Handshake session, RegisterReader reader) {
-        List<RegisterKey> keys = command.registerKeys(subject(command, 1, session));
+    private List<Integer> liked(Command command, Handshake handshake, RegisterReader reader) {
+        List<RegisterKey> keys = command.registerKeys(subject(command, 1, handshake));
         if (!keys.stream().allMatch(writes.range()::contains)) {
             throw RedisError.misdirected();
         }
@@ -115,15 +115,15 @@ final class Queries {
     }
 
     /** Returns the arguments of a command whose arguments are all keys. */
-    private List<Subject> subjects(Command command, Handshake session) {
+    private List<Subject> subjects(Command command, Handshake handshake) {
         return IntStream.range(1, command.size())
-                .mapToObj(index -> subject(command, index, session))
+                .mapToObj(index -> subject(command, index, handshake))
                 .toList();
     }
 
     /** Like {@link #subjects}, but also lets a gateway fetch their counts in one batch. */
-    private List<Subject> prefetched(Command command, Handshake session, RegisterReader reader) {
-        List<Subject> subjects = subjects(command, session);
+    private List<Subject> prefetched(Command command, Handshake handshake, RegisterReader reader) {
+        List<Subject> subjects = subjects(command, handshake);
         reader.prefetch(subjects);
         return subjects;
     }
@@ -150,10 +150,10 @@ final class Queries {
         return found.stream().map(PresentElement::element).toList();
     }
 
-    private Set<String> intersection(Command command, Handshake session, RegisterReader reader) {
+    private Set<String> intersection(Command command, Handshake handshake, RegisterReader reader) {
         Set<String> common = null;
         int remaining = FULL_READ_LIKERS_MAX;
-        for (Subject subject : subjects(command, session)) {
+        for (Subject subject : subjects(command, handshake)) {
             Set<String> likers = allLikers(subject, remaining, reader);
             remaining -= likers.size();
             if (common != null) {
@@ -185,7 +185,7 @@ final class Queries {
         }
     }
 
-    private Object randomMembers(Command command, Handshake session, RegisterReader reader) {
+    private Object randomMembers(Command command, Handshake handshake, RegisterReader reader) {
         if (command.size() > 3) {
             throw RedisError.syntax();
         }
@@ -193,7 +193,7 @@ final class Queries {
         if (count < -LIKERS_MAX || count > LIKERS_MAX) {
             throw new RedisError("ERR value is out of range, must be between " + -LIKERS_MAX + " and " + LIKERS_MAX);
         }
-        List<String> likers = likers(new Position(subject(command, 1, session), ""), LIKERS_MAX, reader);
+        List<String> likers = likers(new Position(subject(command, 1, handshake), ""), LIKERS_MAX, reader);
         if (likers.isEmpty()) {
             return command.size() == 3 ? likers : null;
         }
@@ -204,8 +204,8 @@ final class Queries {
         return command.size() == 3 ? sample : sample.get(0);
     }
 
-    private List<Object> scan(Command command, Handshake session, RegisterReader reader) {
-        Position from = position(subject(command, 1, session), command.integer(2, INVALID_CURSOR));
+    private List<Object> scan(Command command, Handshake handshake, RegisterReader reader) {
+        Position from = position(subject(command, 1, handshake), command.integer(2, INVALID_CURSOR));
         int size = PAGE_DEFAULT;
         Glob pattern = new Glob("*");
         for (int i = 3; i < command.size(); i += 2) {

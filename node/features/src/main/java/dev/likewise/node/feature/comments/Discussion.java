@@ -479,9 +479,14 @@ public final class Discussion {
         return hidesCounts;
     }
 
-    /** Reads what the response to a write shows of other cells, which cannot be asked once the write is made. */
-    void prepareResponse(CommentRow row) {
+    /** Reads the viewer's settings for the response to a write, because no other cell can be read after the write. */
+    void prepareResponse() {
         hidesCounts();
+    }
+
+    /** Like {@link #prepareResponse()}, and also reads the blocks that decide on the {@link #mention} of a row. */
+    void prepareResponse(CommentRow row) {
+        prepareResponse();
         var unused = mention(row);
     }
 }

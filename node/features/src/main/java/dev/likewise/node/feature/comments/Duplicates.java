@@ -45,15 +45,15 @@ final class Duplicates {
         }
     }
 
-    private final int postsMax;
+    private final int placesMax;
     private final LongSupplier nanos;
     private final AtomicReferenceArray<Seen> ring = new AtomicReferenceArray<>(REMEMBERED_MAX);
     private final Fingerprint.Table texts = new Fingerprint.Table(REMEMBERED_MAX);
     private final AtomicInteger added = new AtomicInteger();
 
-    /** @param postsMax in how many places a text may appear within the {@link #WINDOW}; 0 for any number */
-    Duplicates(int postsMax, LongSupplier nanos) {
-        this.postsMax = postsMax;
+    /** @param placesMax in how many places a text may appear within the {@link #WINDOW}; 0 for any number */
+    Duplicates(int placesMax, LongSupplier nanos) {
+        this.placesMax = placesMax;
         this.nanos = nanos;
     }
 
@@ -64,7 +64,7 @@ final class Duplicates {
      * @param comment the comment's id, so that a retry or an edit is not a copy
      */
     boolean add(String post, String user, String comment, String text) {
-        return postsMax > 0
+        return placesMax > 0
                 && Fingerprint.of(text)
                         .filter(print -> print.letters() >= OWN_LETTERS || print.isCommercial())
                         .map(print -> new Seen(
@@ -92,7 +92,7 @@ final class Duplicates {
             if ((isElsewhere || seen.userHash == fresh.userHash || fresh.text.sharesDestinationWith(seen.text))
                     && fresh.repeats(seen)
                     && places.add(isElsewhere ? seen.postHash : seen.commentHash)
-                    && places.size() == postsMax) {
+                    && places.size() == placesMax) {
                 return true;
             }
         }

@@ -285,10 +285,11 @@ public final class WriteRoutes {
     /** Responds to a retry with the comment that has this id. Returns false if there is none. */
     private boolean respondIfPresent(NewComment newComment, String id, Responder responder) {
         Optional<CommentRow> first = newComment.discussion().find(id);
-        // The first attempt may not be durable yet. This no-op write completes once it is.
-        first.ifPresent(newComment.discussion()::prepareResponse);
-        first.ifPresent(row ->
-                write(newComment, RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()), responder));
+        first.ifPresent(row -> {
+            newComment.discussion().prepareResponse(row);
+            // The first attempt may not be durable yet. This no-op write completes once it is.
+            write(newComment, RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()), responder);
+        });
         return first.isPresent();
     }
 
@@ -306,7 +307,7 @@ public final class WriteRoutes {
         Draft draft =
                 draft(discussion, writes.keyOf(id, parent), CommentWrites.replyTo(parent), text, newComment.follows());
         // The checks of the parent have already read the blocks that the response needs.
-        discussion.hidesCounts();
+        discussion.prepareResponse();
         admission.admitText(
                 newComment.request(),
                 newComment.exchange(),
@@ -429,7 +430,7 @@ public final class WriteRoutes {
                 discussion.require(id, discussion::canSeeUndeleted);
                 admission.requireNotBanned(exchange, discussion.viewer());
             }
-            discussion.hidesCounts();
+            discussion.prepareResponse();
             exchange.resolve();
             tap.run();
         });

@@ -37,10 +37,14 @@ final class DataRemover {
     private static final List<Relation> OF_COMMENT = erasedByKey(Relation::subject, IdType.POST_AND_COMMENT);
 
     /** The result of one pass for one id. */
-    enum Remainder {
-        /** The pass has changed a comment or something attached to one, which other members may still be copying. */
-        COPIES,
-        NOTHING
+    enum PassResult {
+        /**
+         * Another round is needed, for example because the pass has changed a comment or something attached to one,
+         * which other members may still be copying.
+         */
+        UNFINISHED,
+        /** The pass has found nothing that needs another round. */
+        CLEAN
     }
 
     private final RegisterScan store;
@@ -51,7 +55,7 @@ final class DataRemover {
     private List<Relation> named;
 
     /** The state of the current call of {@link #removeData}. */
-    private boolean foundCopies;
+    private boolean foundComments;
 
     /** @param now the timestamp of the writes */
     DataRemover(RegisterScan store, HybridTimestamp now, Consumer<PendingWrite> writes) {
@@ -70,15 +74,15 @@ final class DataRemover {
     }
 
     /** Makes one pass over the data of a user or post, except for {@link #hidingRegisters}. */
-    Remainder removeData(Erasure erasure) {
-        foundCopies = false;
+    PassResult removeData(Erasure erasure) {
+        foundComments = false;
         removeNamed(erasure);
         if (erasure.kind() == Erasure.Kind.USER) {
             removeUser(erasure.id());
         } else {
             removePost(erasure.id());
         }
-        return foundCopies ? Remainder.COPIES : Remainder.NOTHING;
+        return foundComments ? PassResult.UNFINISHED : PassResult.CLEAN;
     }
 
     /** Returns the registers that hide the other data: the flag of a post's count, or the blocks against a user. */
@@ -118,7 +122,7 @@ final class DataRemover {
     /** Deletes a user's comment, and removes its reported copies, which may have outlived it, and its reports. */
     private void removeText(RegisterKey key, String user) {
         if (store.mayHaveTextOf(key, user)) {
-            foundCopies = true;
+            foundComments = true;
             removeWithText(key.subject().ownerId(), DerivedEntry.commentOf(key));
             if (key.subject().relation().holdsComments()) {
                 delete(key);
@@ -141,7 +145,7 @@ final class DataRemover {
 
     private void removePost(String post) {
         Consumer<RegisterKey> removal = key -> {
-            foundCopies |= key.subject().relation().isAboutComments();
+            foundComments |= key.subject().relation().isAboutComments();
             remove(key);
         };
         OF_POST.forEach(relation -> store.forEachKey(new Subject(relation, post), removal));

@@ -8,7 +8,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.PendingWrite;
-import dev.likewise.node.feature.erasure.DataRemover.Remainder;
+import dev.likewise.node.feature.erasure.DataRemover.PassResult;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.stability.CausalBarrier;
@@ -103,7 +103,7 @@ public final class ErasureRounds {
     private final ShardPlacement placement;
 
     /** What the pass of the current round has left of each request that it includes. */
-    private final Map<Request, Remainder> round = new HashMap<>();
+    private final Map<Request, PassResult> round = new HashMap<>();
 
     /** The barrier that ends the current round; {@code null} if the next pass starts a round without waiting. */
     private CausalBarrier barrier;
@@ -156,7 +156,7 @@ public final class ErasureRounds {
             return startRound(node, writes);
         }
         forEachOwnRequest(node, writes, (request, remover) -> {
-            if (remover.removeData(request.erasure()) == Remainder.COPIES) {
+            if (remover.removeData(request.erasure()) == PassResult.UNFINISHED) {
                 round.remove(request);
             }
         });
@@ -164,40 +164,40 @@ public final class ErasureRounds {
     }
 
     private int startRound(PassContext node, Consumer<PendingWrite> writes) {
-        Map<Request, Remainder> last = new HashMap<>(round);
+        Map<Request, PassResult> last = new HashMap<>(round);
         round.clear();
         barrier = null;
         int[] completed = {0};
         forEachOwnRequest(node, writes, (request, remover) -> {
-            Remainder previous = last.remove(request);
-            Remainder remainder = remover.removeData(request.erasure());
+            PassResult previous = last.remove(request);
+            PassResult result = remover.removeData(request.erasure());
             List<RegisterKey> hiding = remover.hidingRegisters(request.erasure());
             if (!hiding.isEmpty()) {
-                remainder = Remainder.COPIES;
+                result = PassResult.UNFINISHED;
                 // The absolute value keeps a wrong clock from delaying the erasure for longer.
                 if (previous != null
                         && Math.abs(node.wallMicros() - request.stamp().time().micros()) >= HIDDEN_MIN_MICROS) {
                     hiding.forEach(remover::remove);
                 }
             }
-            if (previous == Remainder.NOTHING && remainder == Remainder.NOTHING) {
+            if (previous == PassResult.CLEAN && result == PassResult.CLEAN) {
                 writes.accept(completion(request));
                 completed[0]++;
                 return;
             }
             if (previous == null) {
-                remainder = Remainder.COPIES;
-            } else if (remainder == Remainder.NOTHING) {
+                result = PassResult.UNFINISHED;
+            } else if (result == PassResult.CLEAN) {
                 // All members must have the proof before any loses the request, because one of them must stop imports.
                 remover.put(Erasure.proofKey(request.erasure().proof()));
             }
             if (round.size() + last.size() < ROUND_REQUESTS_MAX) {
-                round.put(request, remainder);
+                round.put(request, result);
             }
         });
         if (node.stability().views().stream().anyMatch(ShardView::pending)) {
             // The pass may have seen rows of a snapshot, which no barrier would include yet.
-            round.replaceAll((request, remainder) -> Remainder.COPIES);
+            round.replaceAll((request, result) -> PassResult.UNFINISHED);
         }
         return completed[0];
     }

@@ -20,7 +20,7 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.feature.erasure.DataRemover.Remainder;
+import dev.likewise.node.feature.erasure.DataRemover.PassResult;
 import dev.likewise.node.feature.erasure.ErasureRounds.PassContext;
 import dev.likewise.node.service.Blocks;
 import dev.likewise.replication.memory.MemoryNodeStore;
@@ -64,7 +64,7 @@ class RemovalEdgeCasesTest {
                 List.of(new Commit(0, registers, Map.of(), List.of(), Map.of(), List.of(), rows, ShardState.EMPTY)));
     }
 
-    private Remainder erase(Erasure.Kind kind, String id) {
+    private PassResult erase(Erasure.Kind kind, String id) {
         Erasure erasure = new Erasure(kind, id);
         RegisterScan scan = new RegisterScan(store, new ShardPlacement(1, 1), UserRange.ALL);
         return new DataRemover(scan, STAMP.time(), write -> written.add(write.key())).removeData(erasure);
@@ -114,7 +114,7 @@ class RemovalEdgeCasesTest {
                 new Comment(CommentStatus.VISIBLE, "bob", "hi").add(STAMP.time()));
         put(copy.key("p1", "c"), CountingRule.put(0, copy.body()));
 
-        assertThat(erase(Erasure.Kind.USER, "ann")).isEqualTo(Remainder.COPIES);
+        assertThat(erase(Erasure.Kind.USER, "ann")).isEqualTo(PassResult.UNFINISHED);
         assertThat(written).containsExactly(copy.key("p1", "c"));
     }
 
@@ -162,8 +162,8 @@ class RemovalEdgeCasesTest {
                 .orElseThrow();
         ElementRow.derivedFrom(COMMENT, earlier).forEach(this::putStrayRow);
 
-        assertThat(erase(Erasure.Kind.USER, "ann")).isEqualTo(Remainder.NOTHING);
-        assertThat(erase(Erasure.Kind.POST, "p2")).isEqualTo(Remainder.NOTHING);
+        assertThat(erase(Erasure.Kind.USER, "ann")).isEqualTo(PassResult.CLEAN);
+        assertThat(erase(Erasure.Kind.POST, "p2")).isEqualTo(PassResult.CLEAN);
         assertThat(written).isEmpty();
     }
 }

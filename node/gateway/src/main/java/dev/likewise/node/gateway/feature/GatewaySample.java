@@ -48,7 +48,7 @@ public final class GatewaySample implements SampleExtra.Source {
     private static final int LIKER_BYTES = 120;
 
     /** The client that is charged for a query, and the read that it belongs to. */
-    private record Asker(Client client, FetchedValues values) {}
+    private record QueryContext(Client client, FetchedValues values) {}
 
     private final Cells cells;
 
@@ -66,30 +66,30 @@ public final class GatewaySample implements SampleExtra.Source {
                 query,
                 cells.map().cells().size() * bytesPerCell,
                 samples -> bytesPerRank * Sampler.SIZE,
-                () -> cells.withMap(map -> fetch(map, query, new Asker(client, values))));
+                () -> cells.withMap(map -> fetch(map, query, new QueryContext(client, values))));
     }
 
-    private CompletableFuture<List<Optional<List<Liker>>>> fetch(CellMap map, SampleQuery query, Asker asker) {
+    private CompletableFuture<List<Optional<List<Liker>>>> fetch(CellMap map, SampleQuery query, QueryContext context) {
         if (map.cells().size() == 1) {
-            return call(map.cells().get(0), SampleFeature.SAMPLES, query, asker).thenApply(GatewaySample::decode);
+            return call(map.cells().get(0), SampleFeature.SAMPLES, query, context).thenApply(GatewaySample::decode);
         }
         if (query.hasFollows()) {
-            return candidates(map.cells().stream(), query, asker).thenCompose(replies -> choose(query, replies, asker));
+            return candidates(map.cells().stream(), query, context).thenCompose(replies -> choose(query, replies, context));
         }
         Cell own = map.cellOf(UserRange.positionOf(query.getViewer()));
-        return call(own, SampleFeature.CANDIDATES, query, asker)
+        return call(own, SampleFeature.CANDIDATES, query, context)
                 .thenCompose(first -> candidates(
                                 map.cells().stream().filter(cell -> !cell.equals(own)),
                                 query.toBuilder().setFollows(first.getFollows()).build(),
-                                asker)
+                                context)
                         .thenCompose(others -> choose(
                                 query,
                                 Stream.concat(Stream.of(first), others.stream()).toList(),
-                                asker)));
+                                context)));
     }
 
-    private CompletableFuture<List<SampleReply>> candidates(Stream<Cell> asked, SampleQuery query, Asker asker) {
-        return CellResponses.all(asked.map(cell -> call(cell, SampleFeature.CANDIDATES, query, asker))
+    private CompletableFuture<List<SampleReply>> candidates(Stream<Cell> targets, SampleQuery query, QueryContext context) {
+        return CellResponses.all(targets.map(cell -> call(cell, SampleFeature.CANDIDATES, query, context))
                 .toList());
     }
 
@@ -118,7 +118,7 @@ public final class GatewaySample implements SampleExtra.Source {
     }
 
     private CompletableFuture<List<Optional<List<Liker>>>> choose(
-            SampleQuery query, List<SampleReply> replies, Asker asker) {
+            SampleQuery query, List<SampleReply> replies, QueryContext context) {
         List<Candidates> posts = IntStream.range(0, query.getPostsCount())
                 .mapToObj(index -> Candidates.of(query, index, replies))
                 .toList();
@@ -136,7 +136,7 @@ public final class GatewaySample implements SampleExtra.Source {
                             post.author(),
                             (user, liker) -> blocks.get(Blocks.key(user, liker)).present()));
                 } else {
-                    asker.values().markPartial();
+                    context.values().markPartial();
                     samples.add(Optional.of(List.of()));
                 }
             }
@@ -148,11 +148,11 @@ public final class GatewaySample implements SampleExtra.Source {
         return query.getViewer().isEmpty() ? null : query.getViewer();
     }
 
-    private CompletableFuture<SampleReply> call(Cell cell, String path, SampleQuery query, Asker asker) {
+    private CompletableFuture<SampleReply> call(Cell cell, String path, SampleQuery query, QueryContext context) {
         ForwardedRead read = ForwardedRead.newBuilder()
                 .setMethod(HttpMethod.GET.name())
                 .setTarget(path)
-                .setClient(ByteString.copyFrom(asker.client().address()))
+                .setClient(ByteString.copyFrom(context.client().address()))
                 .setBody(query.toByteString())
                 .build();
         return CellResponses.ifServed(cells.request(cell, viewerOf(query), read))
@@ -160,7 +160,7 @@ public final class GatewaySample implements SampleExtra.Source {
                     if (response.isPresent()) {
                         return parse(response.get());
                     }
-                    asker.values().markPartial();
+                    context.values().markPartial();
                     return emptyReply(query);
                 });
     }

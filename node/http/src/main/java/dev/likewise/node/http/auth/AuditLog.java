@@ -52,8 +52,8 @@ public final class AuditLog {
     private final Repeats onPublicPort = new Repeats(REJECTED, KINDS_MAX, true);
     private final Repeats unknown = new Repeats(REJECTED, KINDS_MAX, true);
     private final Repeats malformed = new Repeats("completed", 5 * KINDS_MAX, true);
-    private final Refusals ofStrangers = new Refusals(KINDS_MAX);
-    private final Refusals ofUsers = new Refusals(5 * KINDS_MAX);
+    private final Refusals withoutAccount = new Refusals(KINDS_MAX);
+    private final Refusals withAccount = new Refusals(5 * KINDS_MAX);
     private final Map<String, Repeats> byCredential = new ConcurrentHashMap<>();
 
     /** @param clients returns the address of a request's client, which may be behind a proxy */
@@ -114,7 +114,7 @@ public final class AuditLog {
 
     /** Anybody can become a visitor. */
     private Refusals refusalsOf(Caller caller) {
-        return caller.user() == null || Ids.isVisitor(caller.user()) ? ofStrangers : ofUsers;
+        return caller.user() == null || Ids.isVisitor(caller.user()) ? withoutAccount : withAccount;
     }
 
     /** Records a signed token that is not valid. */
@@ -135,7 +135,7 @@ public final class AuditLog {
     /** Writes the numbers of the repetitions since the last call. */
     void flush() {
         List.of(reads, onPublicPort, unknown, malformed).forEach(Repeats::flush);
-        List.of(ofStrangers, ofUsers).forEach(Refusals::flush);
+        List.of(withoutAccount, withAccount).forEach(Refusals::flush);
         byCredential.values().forEach(Repeats::flush);
     }
 

@@ -322,7 +322,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Returns stored registers, including those outside the cell's range. See {@link NodeReads#registersOf}. */
+    /** Returns stored registers, including those outside the cell's range. See {@code NodeReads.registersOf}. */
     public List<KeyedRegister> registersOf(int shard, Optional<RegisterKey> after, int max) {
         return instance.engine.reads().registersOf(shard, after, max);
     }

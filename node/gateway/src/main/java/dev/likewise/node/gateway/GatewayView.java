@@ -254,8 +254,8 @@ final class GatewayView implements ServerView {
     }
 
     /**
-     * Returns why a gateway that has just started may be worse than its predecessor: it cannot use a cell, and that is
-     * not known to be an outage.
+     * Returns why a gateway that has just started may be misconfigured: it has no link to a cell, and a node of that
+     * cell has refused it or has yet to respond to the first attempt. A cell that is merely down is no such reason.
      */
     Optional<String> unusableCell() {
         CellMap map = cells.map();

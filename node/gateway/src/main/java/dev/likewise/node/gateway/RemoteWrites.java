@@ -350,7 +350,7 @@ public final class RemoteWrites implements Writes {
         return pauses.isAgeKnown(age);
     }
 
-    /** While any node accepts writes, they fail one by one, because the users of its cell are still served. */
+    /** Returns empty while any node accepts writes, because the users of that node's cell are still served. */
     @Override
     public Optional<String> rejection() {
         return view.isJoining() ? Optional.of("the gateway has no cell map yet") : cells.writeRejection(cell -> true);

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * What a process must have shown once, after its start, before it reports that it is ready. A rolling update with a
+ * The checks that a process must pass once after its start before it reports that it is ready. A rolling update with a
  * wrong setting thus stops at the first process, whereas a later outage of a dependency, which affects all processes
  * alike, takes none out of service. Thread-safe, and never blocks.
  */

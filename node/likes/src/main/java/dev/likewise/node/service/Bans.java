@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Enforces {@linkplain Ban bans} on likes and named relations, on every protocol. These registers lie in their user's
- * cell, as the ban does, so the node that executes a tap checks it. That node keeps its bans in memory, and a tap costs
- * one lookup in a map. Thread-safe.
+ * Enforces {@linkplain Ban bans} on likes and named relations, on every protocol. These registers are stored in their
+ * user's cell, as the ban is, so the node that executes a tap checks it. That node keeps its bans in memory, and a tap
+ * costs one lookup in a map. Thread-safe.
  *
  * <p>Until {@link #start} is called, which a gateway never does, no tap is rejected.
  */
@@ -56,7 +56,7 @@ public final class Bans implements Reads.CountWatch, AutoCloseable {
     }
 
     /**
-     * Reads the ban of a user of any cell. There are none while moderation is disabled, because nobody could lift them.
+     * Reads the ban of a user of any cell. There are none while comments are disabled, because nobody could lift them.
      * May block as the reader does.
      */
     public Optional<Ban> read(RegisterReader from, String user) {
@@ -77,7 +77,7 @@ public final class Bans implements Reads.CountWatch, AutoCloseable {
     public Optional<ServiceException> rejection(TapRequest tap) {
         Optional<Ban> ban = tap.like() ? of(tap.key().element()) : Optional.empty();
         Relation relation = tap.key().subject().relation();
-        // The like of a comment lies in the cell of its post, so its route reads the ban.
+        // The like of a comment is stored in the cell of its post, so its route reads the ban.
         return ban.isPresent() && relation.placement() == Relation.Placement.BY_ELEMENT && covers(relation)
                 ? ban.map(Ban::rejection)
                 : Optional.empty();

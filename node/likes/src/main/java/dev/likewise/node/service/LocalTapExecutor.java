@@ -170,8 +170,8 @@ final class LocalTapExecutor implements TapExecutor {
     }
 
     /**
-     * Responds to a tap that writes nothing, once the register on which the response rests is as durable as a write would
-     * be. Unless a copy is required, a node that rejects writes responds nevertheless.
+     * Responds to a tap that writes nothing, once the register that the response reports is as durable as a write would
+     * be. Unless a second copy is required, a node that rejects writes responds nevertheless.
      */
     private void confirm(TapRequest tap, TapCallback callback, Consumer<Durability> respond) {
         PendingWrite barrier =

@@ -17,7 +17,7 @@ import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.wire.CellFrames;
 
-/** Executes the taps and writes that gateways send to this node. It is the counterpart of {@link RemoteTapExecutor}. */
+/** Executes the taps and writes that gateways send to this node. It is the counterpart of {@code RemoteTapExecutor}. */
 record TapsFromGateways(Services services, LocalTapExecutor taps, Bans bans) implements GatewayWrites {
     @Override
     public void tap(ForwardFrame call, Fence fence, ReplyChannel gateway) {

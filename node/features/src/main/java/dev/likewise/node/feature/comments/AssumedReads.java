@@ -31,17 +31,18 @@ import java.util.Set;
 /**
  * The reads of one attempt of a request, on a node whose cell has only some of the users (ADR 0081).
  *
- * <p>A discussion lies in its post's cell, but it depends on registers in the cells of its users, such as blocks. Such a
- * register is either known, because the gateway has sent it, or its value is assumed and its key recorded. The caller
- * must not act on a result that {@linkplain #assumed rests on assumptions}, and the gateway verifies them before it
- * reveals one. A register whose cell is unreachable has no value, so reading it throws.
+ * <p>A discussion is stored in its post's cell, but it depends on registers in the cells of its users, such as blocks.
+ * Such a register is either known, because the gateway has sent it, or its value is assumed and its key recorded. The
+ * caller must not act on a result that {@linkplain #assumed depends on assumptions}, and the gateway verifies them
+ * before it returns one. A register whose cell is unreachable has no value, so reading it throws.
  *
  * <p>An instance is used by one thread at a time. It blocks as the node's own reads do.
  */
 public final class AssumedReads implements Reads {
     /**
      * An attempt discovers only the blocks among the rows that it shows, so a long run of blocked comments would need
-     * an attempt for each page of them. This one assumes every block instead, and so finds all that could matter.
+     * an attempt for each page of them. The attempt with this number assumes that every unknown block exists instead,
+     * and so finds all that could matter.
      */
     private static final int PESSIMISTIC_ATTEMPT = 4;
 

@@ -29,7 +29,7 @@ public final class CommentLimits {
     /**
      * Charges a write to the caller. Must not run on an event loop.
      *
-     * @return whether its text has appeared under too many posts
+     * @return whether its text is a {@linkplain Duplicates duplicate}
      * @throws ServiceException 429 if the user or the address has exceeded its limit
      */
     public boolean charge(Request request, CommentCharge write) {

@@ -33,7 +33,10 @@ import java.util.function.BiFunction;
 
 /** Comments and their moderation on a node. {@code GatewayComments} is the gateway's counterpart. */
 public final class CommentsFeature implements Feature, PostExtra {
-    /** The internal route that returns each post's members for {@code with=comments}, as the caller sees them. It omits a post that needs an unreachable cell. */
+    /**
+     * The internal route that returns each post's JSON members for {@code with=comments}, as the caller sees them. It
+     * omits a post that needs an unreachable cell.
+     */
     public static final String PREVIEWS = InternalRoutes.path("previews");
 
     /** The internal route that returns a cell's part of a {@link ModerationList}. */

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
- * Recognizes a text that this node has recently seen, with small variations, in many places (ADR 0068). It keeps only
- * hashes, in a ring of fixed size. Thread-safe; must not run on an event loop.
+ * Recognizes a text that this process has recently seen, with small variations, in many places (ADR 0068). It keeps
+ * only hashes, in a ring of fixed size. Thread-safe; must not run on an event loop.
  *
  * <p>Many people independently write the same greeting, so similarity alone proves nothing. The longer a text is, the
  * less likely that is, and a shorter one suffices if it advertises something or one user repeats it. Under

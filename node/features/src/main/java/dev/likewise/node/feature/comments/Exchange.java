@@ -20,9 +20,10 @@ import dev.likewise.replication.proto.CommentCharge;
 import java.util.Optional;
 
 /**
- * One request to a route of comments: what it reads and writes through, and where it responds. If a gateway has sent
- * the request, this class keeps anything that {@linkplain AssumedReads rests on assumptions} from taking effect. A
- * response names them, and an error or a write is replaced by the request to repeat with the true values.
+ * The reader, the writer and the responder of one request to a comment route. If a gateway has sent the request, this
+ * class keeps anything that {@linkplain AssumedReads depends on assumptions} from taking effect. A response lists the
+ * assumptions for the gateway to verify. Instead of failing or writing, the node asks the gateway to repeat the request
+ * with the actual values.
  *
  * <p>An instance is used by one thread at a time.
  */

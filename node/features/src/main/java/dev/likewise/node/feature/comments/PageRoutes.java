@@ -291,7 +291,7 @@ final class PageRoutes {
         List<Entry> sorted = entries.stream().sorted(Entry.BEST_FIRST).toList();
         double lowest = sorted.get(Math.min(limit, sorted.size()) - 1).score() - FOLLOWED_BONUS;
         RegisterReader reader = discussion.reader();
-        // The page is more important than its order, so it does without the viewer's cell.
+        // The page is more important than its order, so it must not fail if the viewer's cell is unavailable.
         return reader.ifAvailable(() -> sorted.stream()
                         .takeWhile(entry -> entry.score() >= lowest)
                         .map(Entry::author)

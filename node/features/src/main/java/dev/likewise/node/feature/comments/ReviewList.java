@@ -55,11 +55,10 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
     }
 
     /**
-     * Visits the next comments. It skips those that have not replicated here yet or, outside the queue, are deleted, and scans at most
-     * {@link Discussion#SCANNED_ROWS_MAX} entries.
+     * Visits the next comments. It skips those that have not replicated here yet or, outside the queue, are deleted,
+     * and scans at most {@link Discussion#SCANNED_ROWS_MAX} entries.
      *
      * @param after the result of the previous call, or empty to begin
-     *
      * @return the last comment that was scanned; empty at the end of the list
      */
     public Optional<Position> scan(Optional<Position> after, Visitor visitor) {
@@ -89,8 +88,8 @@ public record ReviewList(RegisterReader reader, Relation index, String element) 
     }
 
     /**
-     * A reported text outlasts the reports of erased users. That of a deleted comment is queued even then, because only
-     * a verdict would remove it.
+     * A reported text remains after its reporters are erased, and the comment then leaves the queue. A deleted comment
+     * stays queued even so, because only a verdict removes the copy of its text.
      */
     private boolean isListed(CommentRow row) {
         if (index != Relation.QUEUE) {

@@ -58,7 +58,7 @@ public final class WriteRoutes {
     /** Likewise, if it is at most this far in the future. */
     private static final long ID_AHEAD_MAX_MILLIS = 5_000;
 
-    /** How many of the newest comments, of the user and beside the new one, are searched for an earlier attempt. */
+    /** How many of the newest comments {@link #earlierAttempt} searches in each list. */
     private static final int ATTEMPTS_SEARCHED = 100;
 
     private static final String TEXT = "text";
@@ -111,7 +111,7 @@ public final class WriteRoutes {
             return CommentIds.derive(millis, discussion.viewer(), discussion.post(), parent.orElse(""), sent);
         }
 
-        /** Moves an id behind that of the parent, if necessary. Every region does so alike. */
+        /** Gives an id a later time if it would sort before its parent. The result is the same on every node. */
         String afterParent(String id) {
             return parent.filter(other -> id.compareTo(other) < 0)
                     .map(other -> CommentIds.withTime(id, CommentIds.millis(other) + 1))
@@ -192,7 +192,7 @@ public final class WriteRoutes {
 
     /**
      * Derives the id from the one that a user has sent. The time in an id orders and dates the comment, so the node
-     * replaces one that is far from its own, whether it comes from a wrong clock, an offline client or a cheat.
+     * replaces one that is far from its own, whether it comes from a wrong clock, an offline client or an attacker.
      */
     private void addByUsersId(NewComment newComment, String sent, Responder responder) {
         String derived = newComment.idFor(CommentIds.millis(sent), sent);
@@ -212,7 +212,10 @@ public final class WriteRoutes {
         return newComment.exchange().admittedId().map(CommentIds::millis).orElseGet(services.clock()::millis);
     }
 
-    /** Finds an attempt whose time was replaced. The user's index lacks deleted comments, which a busy post buries. */
+    /**
+     * Finds an earlier attempt whose time was replaced. It searches both the user's comments and those next to the new
+     * one, because the former lack deleted comments, and on a busy post the latter reach back only briefly.
+     */
     private Optional<String> earlierAttempt(NewComment newComment, String derived) {
         Discussion discussion = newComment.discussion();
         Subject siblings = new CommentWrites(discussion)

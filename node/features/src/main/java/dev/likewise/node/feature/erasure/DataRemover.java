@@ -54,7 +54,7 @@ final class DataRemover {
     /** Read on first use, because most passes have nothing to erase. */
     private List<Relation> named;
 
-    /** The state of the current call of {@link #removeData}. */
+    /** Whether the current call of {@link #removeData} has found a comment or something attached to one. */
     private boolean foundComments;
 
     /** @param now the timestamp of the writes */
@@ -160,7 +160,7 @@ final class DataRemover {
                         : PendingWrite.of(new BackdatedWrite(key, 1, now, CommentStatus.DELETED.kind(), Body.ERASED)));
     }
 
-    /** A damaged element index can have rows without a register, which must not count as removals. */
+    /** Makes a register absent. It may be so already, because a damaged element index can have stray rows. */
     void remove(RegisterKey key) {
         Optional<LwwRegister> current = store.register(key);
         // An unreadable register is overwritten too: its key has the ids, and it may be present on other nodes.

@@ -102,7 +102,7 @@ public final class ErasureRounds {
     private final NodeStore store;
     private final ShardPlacement placement;
 
-    /** What the pass of the current round has left of each request that it includes. */
+    /** The result of the current round's pass for each request that it includes. */
     private final Map<Request, PassResult> round = new HashMap<>();
 
     /** The barrier that ends the current round; {@code null} if the next pass starts a round without waiting. */

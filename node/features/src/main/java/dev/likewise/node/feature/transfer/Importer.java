@@ -263,7 +263,8 @@ public final class Importer {
     }
 
     /**
-     * Waits until the registers of the other lines have their second copy, which an earlier attempt may have missed. Throws like {@link #write}.
+     * Waits until the registers of the lines that need no write have their second copy, because an earlier attempt may
+     * have written them without one. Throws like {@link #write}.
      */
     void confirmSkipped(Writes writes) throws InterruptedException {
         BackdatedWrites.submit(

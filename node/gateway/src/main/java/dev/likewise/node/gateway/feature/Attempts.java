@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * The gateway's side of one request that a node executes with {@link AssumedReads}. It reads the registers that the
- * node has assumed, and repeats the request until a response rests only on true values (ADR 0081). It does no I/O
+ * node has assumed, and repeats the request until all assumptions of a response hold (ADR 0081). It does no I/O
  * itself, so the simulator runs it too. Its steps run one at a time.
  */
 public final class Attempts {

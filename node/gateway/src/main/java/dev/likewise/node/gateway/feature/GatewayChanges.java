@@ -299,7 +299,6 @@ public final class GatewayChanges implements Feature {
     /**
      * Adds the authors of the posts that are in another cell than their likes. All other fields are kept, because a newer
      * cell may add some.
-     *
      */
     private byte[] withAuthors(CellMap map, List<Page> pages) {
         List<ObjectNode> lines = new ArrayList<>();

@@ -181,7 +181,10 @@ public final class GatewayComments implements Feature, PostExtra {
         return isDuplicate;
     }
 
-    /** Runs a read in one cell, and returns empty if that is unreachable or has disabled comments. Call it within {@link Cells#withMap}. */
+    /**
+     * Runs a read in one cell, and returns empty if that cell is unreachable or has disabled comments. Call it within
+     * {@link Cells#withMap}.
+     */
     private CompletableFuture<Optional<ForwardedReadResponse>> read(Cell cell, String user, ForwardedRead call) {
         CompletableFuture<ForwardedReadResponse> read = new Attempts(
                         attempt -> cells.request(

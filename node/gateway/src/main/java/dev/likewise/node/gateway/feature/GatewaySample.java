@@ -74,7 +74,8 @@ public final class GatewaySample implements SampleExtra.Source {
             return call(map.cells().get(0), SampleFeature.SAMPLES, query, context).thenApply(GatewaySample::decode);
         }
         if (query.hasFollows()) {
-            return candidates(map.cells().stream(), query, context).thenCompose(replies -> choose(query, replies, context));
+            return candidates(map.cells().stream(), query, context)
+                    .thenCompose(replies -> choose(query, replies, context));
         }
         Cell own = map.cellOf(UserRange.positionOf(query.getViewer()));
         return call(own, SampleFeature.CANDIDATES, query, context)
@@ -88,7 +89,8 @@ public final class GatewaySample implements SampleExtra.Source {
                                 context)));
     }
 
-    private CompletableFuture<List<SampleReply>> candidates(Stream<Cell> targets, SampleQuery query, QueryContext context) {
+    private CompletableFuture<List<SampleReply>> candidates(
+            Stream<Cell> targets, SampleQuery query, QueryContext context) {
         return CellResponses.all(targets.map(cell -> call(cell, SampleFeature.CANDIDATES, query, context))
                 .toList());
     }

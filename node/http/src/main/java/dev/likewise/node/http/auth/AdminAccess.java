@@ -29,7 +29,7 @@ record AdminAccess(
         AdminCredentials credentials, Optional<BearerCredentials> signed, HttpCounters counters, AuditLog log)
         implements Gate, Authenticator {
 
-    /** Rejects what it can at once, so that a stranger learns nothing from the route's own checks. */
+    /** Rejects what it can at once, so that an unauthenticated client learns nothing from the route's own checks. */
     @Override
     public void check(Request request) {
         if (!request.spec().open()) {

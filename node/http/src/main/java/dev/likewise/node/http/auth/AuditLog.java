@@ -73,7 +73,7 @@ public final class AuditLog {
     ServiceException rejected(Request request, Caller caller, ServiceException problem) {
         Map<String, Object> kind = who(request, caller);
         Map<String, Object> rest = new LinkedHashMap<>();
-        // A stranger could otherwise use up all kinds with one address. The template is ours, unlike the path.
+        // One address could otherwise use up all kinds. Clients choose the path, but not the template.
         boolean isKnown = caller.credential() != null;
         if (!isKnown && caller.user() == null) {
             kind.put("token", request.headers().contains(HttpHeaderNames.AUTHORIZATION) ? "invalid" : "missing");
@@ -112,7 +112,7 @@ public final class AuditLog {
         refusalsOf(caller).write(call, Map.of("reason", reason), RequestContext.NONE);
     }
 
-    /** Anybody can become a visitor. */
+    /** Visitors count as anonymous, because anybody can become one. */
     private Refusals refusalsOf(Caller caller) {
         return caller.user() == null || Ids.isVisitor(caller.user()) ? withoutAccount : withAccount;
     }

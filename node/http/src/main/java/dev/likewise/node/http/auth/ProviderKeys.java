@@ -220,6 +220,7 @@ final class ProviderKeys implements Monitored {
         }
         try (InputStream in = Files.newInputStream(file)) {
             String start = new String(in.readNBytes(5), StandardCharsets.ISO_8859_1);
+            // A cache file is empty, or begins with the URL of its source.
             if (start.matches("|http[s:]") || file.endsWith(JwtSettings.OWN_CACHE)) {
                 return;
             }

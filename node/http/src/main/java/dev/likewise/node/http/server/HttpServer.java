@@ -352,7 +352,7 @@ public final class HttpServer implements AutoCloseable {
             }
         }
 
-        /** Netty would log a warning, which any stranger can cause at will. */
+        /** Netty would log a warning, which any client can cause at will. */
         @Override
         protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
             ctx.close();

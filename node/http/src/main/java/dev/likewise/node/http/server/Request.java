@@ -223,7 +223,7 @@ public final class Request {
         return forwarded;
     }
 
-    /** Returns what a gateway has found out in other cells, or empty unless it repeats this request on demand. */
+    /** Returns what a gateway has read from other cells for this request, or empty if it has not sent an attempt. */
     public Optional<Attempt> attempt() {
         return Optional.ofNullable(attempt);
     }

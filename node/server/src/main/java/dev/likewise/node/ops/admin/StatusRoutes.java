@@ -66,8 +66,8 @@ public final class StatusRoutes implements Feature {
     }
 
     /**
-     * {@code GET /readyz}: reports whether a load balancer should use this node. A node that only serves reads yields
-     * to a sibling that also accepts writes, and stays if there is none, so that its region still serves counts.
+     * {@code GET /readyz}: reports whether a load balancer should use this node. A node that serves only reads is
+     * ready unless a sibling accepts writes, so that its region still serves counts.
      * {@code ?for=reads} and {@code ?for=writes} check this node alone.
      */
     static void readiness(Services services, Request request, Responder responder) {
@@ -78,8 +78,8 @@ public final class StatusRoutes implements Feature {
     }
 
     private static List<String> reasons(Services services, String purpose) {
-        String best = services.view().hasServingSibling() ? "writes" : "reads";
-        return switch (purpose == null ? best : purpose) {
+        String byDefault = services.view().hasServingSibling() ? "writes" : "reads";
+        return switch (purpose == null ? byDefault : purpose) {
             case "reads" ->
                 services.view().notReadable().or(services.startup()::notReady).stream()
                         .toList();

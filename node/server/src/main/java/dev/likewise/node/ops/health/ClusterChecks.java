@@ -280,7 +280,7 @@ final class ClusterChecks {
                         regionsLeft > 1 ? Danger.UNKNOWN : Danger.AT_RISK,
                         "With acks " + acks().label() + ", every like that it has acknowledged is also in another"
                                 + " region. Keep its disks nevertheless.")
-                .withAdvice("It accepts no writes while it is cut off, so send its clients to a region that does, if"
+                .withAdvice("It accepts no writes during a partition, so send its clients to a region that does, if"
                         + " there is one. If its nodes are running, repair their links. Otherwise start them.");
     }
 

@@ -58,7 +58,7 @@ public final class WriteRoutes {
     /** Likewise, if it is at most this far in the future. */
     private static final long ID_AHEAD_MAX_MILLIS = 5_000;
 
-    /** How many of the newest comments, of the user and beside the new one, are searched for an earlier attempt. */
+    /** How many of the newest comments {@link #earlierAttempt} searches in each list. */
     private static final int ATTEMPTS_SEARCHED = 100;
 
     private static final String TEXT = "text";
@@ -74,8 +74,16 @@ public final class WriteRoutes {
     private final ReplicaId self;
     private final KeyedLock<Claim> claims = new KeyedLock<>();
 
-    /** A user's idempotency key, or the id in a request. */
-    private record Claim(String user, String key) {}
+    /**
+     * Identifies the retries of one new comment, which run one at a time so that only the first is charged.
+     *
+     * @param key the id in the request, or its idempotency key
+     */
+    public record Claim(String user, String key) {
+        public static Claim of(String user, IdempotencyKey key) {
+            return new Claim(user, textOf(key));
+        }
+    }
 
     public record CommentBody(
             String text,
@@ -103,7 +111,7 @@ public final class WriteRoutes {
             return CommentIds.derive(millis, discussion.viewer(), discussion.post(), parent.orElse(""), sent);
         }
 
-        /** Moves an id behind that of the parent, if necessary. Every region does so alike. */
+        /** Gives an id a later time if it would sort before its parent. The result is the same on every node. */
         String afterParent(String id) {
             return parent.filter(other -> id.compareTo(other) < 0)
                     .map(other -> CommentIds.withTime(id, CommentIds.millis(other) + 1))
@@ -156,7 +164,7 @@ public final class WriteRoutes {
                     releasing -> services.pool().run(releasing, () -> addByUsersId(newComment, id.get(), releasing)));
         } else if (key.isPresent()) {
             claims.acquire(
-                    new Claim(user, key.get().high() + " " + key.get().low()),
+                    Claim.of(user, key.get()),
                     exchange,
                     releasing -> services.pool().run(releasing, () -> addByKey(newComment, key.get(), releasing)));
         } else {
@@ -184,7 +192,7 @@ public final class WriteRoutes {
 
     /**
      * Derives the id from the one that a user has sent. The time in an id orders and dates the comment, so the node
-     * replaces one that is far from its own, whether it comes from a wrong clock, an offline client or a cheat.
+     * replaces one that is far from its own, whether it comes from a wrong clock, an offline client or an attacker.
      */
     private void addByUsersId(NewComment newComment, String sent, Responder responder) {
         String derived = newComment.idFor(CommentIds.millis(sent), sent);
@@ -204,7 +212,10 @@ public final class WriteRoutes {
         return newComment.exchange().admittedId().map(CommentIds::millis).orElseGet(services.clock()::millis);
     }
 
-    /** Finds an attempt whose time was replaced. The user's index lacks deleted comments, which a busy post buries. */
+    /**
+     * Finds an earlier attempt whose time was replaced. It searches both the user's comments and those next to the new
+     * one, because the former lack deleted comments, and on a busy post the latter reach back only briefly.
+     */
     private Optional<String> earlierAttempt(NewComment newComment, String derived) {
         Discussion discussion = newComment.discussion();
         Subject siblings = new CommentWrites(discussion)
@@ -248,8 +259,13 @@ public final class WriteRoutes {
             throw IdempotencyKeys.keyReused(TapRoute.KEY_HEADER);
         }
         String id =
-                newComment.idFor(idempotencyRecord.outcome().version().time().millis(), key.high() + " " + key.low());
+                newComment.idFor(idempotencyRecord.outcome().version().time().millis(), textOf(key));
         addIfAbsent(newComment, id, Optional.of(idempotencyRecord), responder);
+    }
+
+    /** Comment ids are derived from this text, so it must not change. */
+    private static String textOf(IdempotencyKey key) {
+        return key.high() + " " + key.low();
     }
 
     /** Adds a comment unless its id already exists. */
@@ -272,10 +288,11 @@ public final class WriteRoutes {
     /** Responds to a retry with the comment that has this id. Returns false if there is none. */
     private boolean respondIfPresent(NewComment newComment, String id, Responder responder) {
         Optional<CommentRow> first = newComment.discussion().find(id);
-        // The first attempt may not be durable yet. This no-op write completes once it is.
-        first.ifPresent(newComment.discussion()::prepareResponse);
-        first.ifPresent(row ->
-                write(newComment, RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()), responder));
+        first.ifPresent(row -> {
+            newComment.discussion().prepareResponse(row);
+            // The first attempt may not be durable yet. This no-op write completes once it is.
+            write(newComment, RegisterUpdate.change(row.key(), (old, stamp) -> Optional.empty()), responder);
+        });
         return first.isPresent();
     }
 
@@ -293,7 +310,7 @@ public final class WriteRoutes {
         Draft draft =
                 draft(discussion, writes.keyOf(id, parent), CommentWrites.replyTo(parent), text, newComment.follows());
         // The checks of the parent have already read the blocks that the response needs.
-        discussion.hidesCounts();
+        discussion.prepareResponse();
         admission.admitText(
                 newComment.request(),
                 newComment.exchange(),
@@ -416,7 +433,7 @@ public final class WriteRoutes {
                 discussion.require(id, discussion::canSeeUndeleted);
                 admission.requireNotBanned(exchange, discussion.viewer());
             }
-            discussion.hidesCounts();
+            discussion.prepareResponse();
             exchange.resolve();
             tap.run();
         });

@@ -52,8 +52,8 @@ public final class AuditLog {
     private final Repeats onPublicPort = new Repeats(REJECTED, KINDS_MAX, true);
     private final Repeats unknown = new Repeats(REJECTED, KINDS_MAX, true);
     private final Repeats malformed = new Repeats("completed", 5 * KINDS_MAX, true);
-    private final Refusals ofStrangers = new Refusals(KINDS_MAX);
-    private final Refusals ofUsers = new Refusals(5 * KINDS_MAX);
+    private final Refusals withoutAccount = new Refusals(KINDS_MAX);
+    private final Refusals withAccount = new Refusals(5 * KINDS_MAX);
     private final Map<String, Repeats> byCredential = new ConcurrentHashMap<>();
 
     /** @param clients returns the address of a request's client, which may be behind a proxy */
@@ -73,7 +73,7 @@ public final class AuditLog {
     ServiceException rejected(Request request, Caller caller, ServiceException problem) {
         Map<String, Object> kind = who(request, caller);
         Map<String, Object> rest = new LinkedHashMap<>();
-        // A stranger could otherwise use up all kinds with one address. The template is ours, unlike the path.
+        // One address could otherwise use up all kinds. Clients choose the path, but not the template.
         boolean isKnown = caller.credential() != null;
         if (!isKnown && caller.user() == null) {
             kind.put("token", request.headers().contains(HttpHeaderNames.AUTHORIZATION) ? "invalid" : "missing");
@@ -112,9 +112,9 @@ public final class AuditLog {
         refusalsOf(caller).write(call, Map.of("reason", reason), RequestContext.NONE);
     }
 
-    /** Anybody can become a visitor. */
+    /** Visitors count as anonymous, because anybody can become one. */
     private Refusals refusalsOf(Caller caller) {
-        return caller.user() == null || Ids.isVisitor(caller.user()) ? ofStrangers : ofUsers;
+        return caller.user() == null || Ids.isVisitor(caller.user()) ? withoutAccount : withAccount;
     }
 
     /** Records a signed token that is not valid. */
@@ -135,7 +135,7 @@ public final class AuditLog {
     /** Writes the numbers of the repetitions since the last call. */
     void flush() {
         List.of(reads, onPublicPort, unknown, malformed).forEach(Repeats::flush);
-        List.of(ofStrangers, ofUsers).forEach(Refusals::flush);
+        List.of(withoutAccount, withAccount).forEach(Refusals::flush);
         byCredential.values().forEach(Repeats::flush);
     }
 

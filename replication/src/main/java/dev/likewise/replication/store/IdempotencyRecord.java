@@ -1,5 +1,6 @@
 package dev.likewise.replication.store;
 
+import dev.likewise.crdt.Stamp;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -14,11 +15,25 @@ import java.security.NoSuchAlgorithmException;
  */
 public record IdempotencyRecord(String user, IdempotencyKey key, long fingerprint, TapOutcome outcome) {
     /**
+     * Returns the record of a write that is not a tap, of which a retry needs only the version. All records share one
+     * encoding, so the rest of its outcome is constant.
+     */
+    public static IdempotencyRecord ofVersion(String user, IdempotencyKey key, long fingerprint, Stamp version) {
+        TapOutcome outcome = new TapOutcome(TapOutcome.Effect.CHANGED, true, version, TapOutcome.COUNT_UNKNOWN);
+        return new IdempotencyRecord(user, key, fingerprint, outcome);
+    }
+
+    /** Returns the version of the write. */
+    public Stamp version() {
+        return outcome.version();
+    }
+
+    /**
      * Whether this record wins over another one for the same key. After a failover, two nodes may have applied the tap,
      * and the client received the response of the second one, which has the later version.
      */
     public boolean replaces(IdempotencyRecord stored) {
-        return outcome.version().isAfter(stored.outcome.version());
+        return version().isAfter(stored.version());
     }
 
     /** The first 128 bits of the SHA-256 of an idempotency key. Collisions are not expected. */

@@ -244,23 +244,17 @@ public final class WriteRoutes {
                 newComment.text()));
         IdempotencyRecord idempotencyRecord = idempotencyRecords
                 .find(user, key)
-                .orElseGet(() -> new IdempotencyRecord(
-                        user,
-                        key,
-                        fingerprint,
-                        new TapOutcome(
-                                TapOutcome.Effect.CHANGED,
-                                true,
-                                new Stamp(
-                                        HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(millisOf(newComment))),
-                                        self),
-                                TapOutcome.COUNT_UNKNOWN)));
+                .orElseGet(() -> IdempotencyRecord.ofVersion(user, key, fingerprint, stampOf(newComment)));
         if (idempotencyRecord.fingerprint() != fingerprint) {
             throw IdempotencyKeys.keyReused(TapRoute.KEY_HEADER);
         }
         String id =
-                newComment.idFor(idempotencyRecord.outcome().version().time().millis(), textOf(key));
+                newComment.idFor(idempotencyRecord.version().time().millis(), textOf(key));
         addIfAbsent(newComment, id, Optional.of(idempotencyRecord), responder);
+    }
+
+    private Stamp stampOf(NewComment newComment) {
+        return new Stamp(HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(millisOf(newComment))), self);
     }
 
     /** Comment ids are derived from this text, so it must not change. */

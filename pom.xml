@@ -4,7 +4,7 @@
 
   <groupId>dev.likewise</groupId>
   <artifactId>likewise</artifactId>
-  <version>1.0.0-rc.1</version>
+  <version>1.0.0-rc.2</version>
   <packaging>pom</packaging>
 
   <name>Likewise</name>

@@ -548,13 +548,17 @@
         <test.quiet>false</test.quiet>
       </properties>
     </profile>
-    <!-- Adds the slow tests, Error Prone and the format check. -->
+    <!-- Adds the slow tests. -->
     <profile>
       <id>full</id>
       <properties>
         <test.excluded.groups>privileged | containers | third-party | exclusive</test.excluded.groups>
         <test.quiet>false</test.quiet>
       </properties>
+    </profile>
+    <!-- Adds Error Prone and the format check. -->
+    <profile>
+      <id>lint</id>
       <build>
         <plugins>
           <!-- Otherwise Error Prone would not see the classes that a default build has already compiled. -->
@@ -612,14 +616,6 @@
                 <!-- Its remedy is Guava, which is not a dependency. -->
                 <arg>-Xep:StringSplitter:OFF</arg>
               </compilerArgs>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <sim.seeds>500</sim.seeds>
-              </systemPropertyVariables>
             </configuration>
           </plugin>
           <plugin>

@@ -161,26 +161,6 @@ start_docker() {
     return 1
 }
 
-# build_packages [KIND…]: starts the container engine, and builds packages in target/dist. The image is likewise:ci.
-# shellcheck disable=SC2120
-build_packages() {
-    install_from_apt curl curl
-    install_from_apt zip zip
-    install_from_apt unzip unzip
-    install_from_apt objcopy binutils
-    install_from_apt asciidoctor asciidoctor
-    install_from_apt debootstrap debootstrap
-    start_docker
-    # The check of the Debian package needs systemd and curl.
-    docker/base.sh likewise-base:ci systemd,curl
-    BASE=likewise-base:ci IMAGE=likewise:ci packaging/build "$@"
-}
-
-# Builds likewise-host:ci, the machine on which the checks follow the Debian guide.
-build_host_image() {
-    docker/base.sh likewise-host:ci systemd,curl,ca-certificates,sudo,openssh-server,prometheus
-}
-
 # Every script builds or runs the product.
 install_from_apt javac openjdk-17-jdk-headless
 install_from_apt mvn maven

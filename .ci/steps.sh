@@ -4,7 +4,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 # A deadline only ends a step that hangs, so it is several times the usual duration.
-declare -A deadlines=([default]=45m [slow-tests]=3h [soak]=2h)
+declare -A deadlines=([default]=45m [slow-tests]=3h [packages]=2h [soak]=2h)
 declare -A running=() started_at=()
 finished=()
 failed=()

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # The three machines of docs/how-to/operate/deploy.md. Each is a container with systemd, and the check's own network
-# namespace is their router. The check's first argument is their image, a Debian from `build_host_image` in .ci/lib.sh.
+# namespace is their router. The check's first argument is their image, a Debian that .ci/packages builds.
 
 image=${1:?usage: $0 IMAGE}
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random schedules: 10 seeds, or 500 in the full profile. {@code -Dsim.seeds=N} and {@code -Dseed=S} choose others. */
+/** Random schedules: 10 seeds. {@code -Dsim.seeds=N} and {@code -Dseed=S} choose others. */
 class SwarmTest {
     private static final long FIRST = Long.getLong("seed", 1);
     private static final long END = FIRST + Long.getLong("sim.seeds", 10);

@@ -71,10 +71,8 @@ paths:
       summary: Like a post
       description: |
         Responds once the like is durable, with 201 for a new like and 200 otherwise. A user counts once, however often
-        and in however many regions the request is repeated.
-
-        The body is optional and can name a reaction. A body that contradicts the method, such as `{"action":"unlike"}`,
-        is rejected with 400, as is an unknown query parameter.
+        and in however many regions the request is repeated. The body is optional and can name a reaction. A body that
+        contradicts the method, such as `{"action":"unlike"}`, is rejected with 400, as is an unknown query parameter.
       parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
@@ -4762,7 +4760,7 @@ components:
         reactions:
           type: array
           minItems: 1
-          maxItems: 32
+          maxItems: 16
           items:
             type: string
     Durability:

@@ -19,6 +19,23 @@ const SCENES = {
   example: ({ us }) => shoot("example", us.http + "/example", { ready: "[part=liked-by]", height: 600 }),
   comments: ({ us }) => shoot("comments", us.http + "/example", { ready: "two-comment-list article", only: ".sides" }),
 
+  // The sunrise of the example page, with its comments beside it.
+  async website({ us }) {
+    const page = await open(us.http + "/example", { ready: "two-comment-list article", width: 1000 });
+    await page.evaluate(() => {
+      const post = document.querySelector("article");
+      post.querySelector("like-button").outerHTML = `<like-button post="dev-sunrise" likers></like-button>`;
+      document.querySelector("main").replaceChildren(post, document.querySelector("two-comment-list"));
+    });
+    await page.addStyleTag({ content: "main { grid-template-columns: 1fr 1fr; gap: 2rem; padding: 1.5rem }" });
+    await page.click("like-button button");
+    await page.waitForSelector("like-button [aria-pressed=true]");
+    await page.mouse.move(0, 0);
+    await sleep(2500);
+    await save("website", page.locator("main"));
+    await page.close();
+  },
+
   async moderation({ us }) {
     const send = (user, path, body) =>
       fetch(`${us.http}/v1/posts/${path}`, { method: "POST", headers: { "X-User-Id": user, "Content-Type": "application/json" }, body: JSON.stringify(body) });
@@ -74,7 +91,7 @@ const SCENES = {
     fault("--heal");
   },
 
-  "api-reference": ({ us }) => shoot("api-reference", us.http + "/docs", { ready: ".opblock", height: 880 }),
+  "api-reference": ({ us }) => shoot("api-reference", us.http + "/docs#/Likes/like", { ready: ".execute", height: 800 }),
 
   // Needs root and nftables.
   async "chaos-report"() {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
 
 /** Tests {@code /docs} in a browser. A violation of its content security policy fails a test as a console error. */
@@ -56,6 +57,22 @@ class ApiReferencePageTest {
         browser.awaitText(LIKE + ".live-responses-table tbody .response-col_status", "201");
         assertThat(node.get("/v1/posts/tried/likes").body()).contains("\"count\":1");
         browser.assertAccessible("operation");
+    }
+
+    @Test
+    void likingAPostFitsOnOneScreenUntilTheDetailsAreUnfolded() {
+        browser.driver().manage().window().setSize(new Dimension(1280, 800));
+        browser.find(LIKE + ".opblock-summary-control").sendKeys(Keys.ENTER);
+        browser.find(LIKE + ".execute");
+        List<String> details = List.of(LIKE + "input[aria-label=Idempotency-Key]", LIKE + ".headers");
+
+        assertThat(browser.find(LIKE).getSize().height).isLessThan(800);
+        assertThat(details).allMatch(selector -> browser.all(selector).isEmpty());
+
+        browser.all(LIKE + ".fold").forEach(button -> button.sendKeys(Keys.ENTER));
+
+        details.forEach(browser::find);
+        browser.assertAccessible("unfolded");
     }
 
     @Test

@@ -15,6 +15,13 @@ function canTry({ tags, responses }) {
     return !tags[0].startsWith('Admin') && !responses['101'] && types.join() !== 'text/event-stream';
 }
 
+const RARE = 2;
+
+/** The OpenAPI document gives an example for each optional parameter that a first request needs. */
+function rarity(parameter) {
+    return parameter.get('required') ? 0 : parameter.has('example') ? 1 : RARE;
+}
+
 function listSections(tags) {
     document.querySelector('nav ul').replaceChildren(...tags.map(({ name }) => {
         const link = Object.assign(document.createElement('a'), { href: `#/${name}`, textContent: name });
@@ -29,7 +36,15 @@ function listSections(tags) {
     }));
 }
 
-function likewise({ React: { createElement: h } }) {
+function likewise({ React: { createElement: h, Fragment, useState } }) {
+    /** Renders a component with the props `folded` instead of its own, until a button is pressed. */
+    function Fold({ component, props, folded, label }) {
+        const [open, setOpen] = useState(false);
+        return h(Fragment, null,
+            h(component, open ? props : { ...props, ...folded }),
+            label && h('button', { className: 'fold', 'aria-expanded': open, onClick: () => setOpen(!open) }, label));
+    }
+
     return {
         statePlugins: {
             spec: {
@@ -56,10 +71,22 @@ function likewise({ React: { createElement: h } }) {
         wrapComponents: {
             // The admin token must not be sent to the public port.
             auths: Auths => props => props.definitions.has('adminToken') ? null : h(Auths, props),
-            parameters: Parameters => props => h(Parameters, {
-                ...props,
-                parameters: props.parameters.sortBy(each => each.get('required') ? 0 : each.has('example') ? 1 : 2),
-            }),
+            parameters: component => props => {
+                const parameters = props.parameters.sortBy(rarity);
+                const rare = parameters.filter(each => rarity(each) === RARE).map(each => each.get('name'));
+                return h('div', { className: 'request' }, h(Fold, {
+                    component,
+                    props: { ...props, parameters },
+                    folded: { parameters: parameters.skipLast(rare.size) },
+                    label: rare.size > 0 && `Optional: ${rare.join(', ')}`,
+                }));
+            },
+            responses: component => props => h('div', { className: 'result' }, h(Fold, {
+                component,
+                props,
+                folded: { responses: props.responses.take(1).map(each => each.delete('headers')) },
+                label: 'Response headers and other statuses',
+            })),
             // All errors have the same body, which the `default` response shows once.
             response: Response => props => Number(props.code) >= 400
                 ? h('tr', { className: 'response' },

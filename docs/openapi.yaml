@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: Likewise
-  version: 1.0.0-rc.1
+  version: 1.0.0-rc.2
   summary: An active-active, multi-region like counter that stays exact across network partitions.
   description: |
     Send a bearer token or, under `likewise dev`, name the user in `X-User-Id`. A *tap* is one like or unlike. The

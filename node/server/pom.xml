@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.likewise</groupId>
     <artifactId>likewise-node</artifactId>
-    <version>1.0.0-rc.1</version>
+    <version>1.0.0-rc.2</version>
   </parent>
 
   <artifactId>likewise-node-server</artifactId>

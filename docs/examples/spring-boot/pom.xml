@@ -23,7 +23,7 @@
     <dependency>
       <groupId>dev.likewise</groupId>
       <artifactId>likewise-client</artifactId>
-      <version>1.0.0-rc.1</version>
+      <version>1.0.0-rc.2</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

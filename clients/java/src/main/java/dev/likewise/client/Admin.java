@@ -273,7 +273,7 @@ public final class Admin {
     /** What a node still stores of an erased id. */
     public record ErasureTraces(String proof, ErasureState state, long likes, long rows) {}
 
-    /** The stages of an erasure, which {@code docs/reference/erasure.md} explains. */
+    /** The stages of an erasure, which {@code docs/how-to/operate/erasure.md} explains. */
     public enum ErasureState {
         UNKNOWN,
         @JsonEnumDefaultValue

@@ -28,7 +28,7 @@ import java.util.Optional;
  * advances the applied vector with the last one. Staged chunks survive a restart, so a merge that has started always
  * completes.
  *
- * <p>All counter entries precede all registers (ADR 0008). As with the count lane, a count therefore includes both
+ * <p>All counter entries precede all registers. As with the count lane, a count therefore includes both
  * sides first, and the registers then correct what both sides have counted.
  */
 final class SnapshotSink {

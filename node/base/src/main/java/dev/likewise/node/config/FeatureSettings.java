@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The features that a node or gateway serves (ADR 0073). A node stores and replicates the data of all features.
+ * The features that a node or gateway serves. A node stores and replicates the data of all features.
  *
  * @param enabled sorted and distinct, so that equal sets agree; always includes likes
  */

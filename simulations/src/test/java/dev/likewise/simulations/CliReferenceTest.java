@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +36,9 @@ class CliReferenceTest {
     private static final Pattern CODE = Pattern.compile("(?<![\\w'])'(?<quoted>[^']+)'(?!\\w)"
             + "|docs/(?<page>[\\w/-]+\\.md)"
             + "|(?<![\\w-])--[a-z][a-z0-9-]*|\\b[A-Z]+(_[A-Z]+)+\\b|\\b\\w+://\\S*[\\w/]");
+
+    /** The options that come with {@code --url} or {@code --admin}, which the page says once. */
+    private static final Set<String> CONNECTION = Set.of("admin-token-file", "ca-file", "timeout", "token-file");
 
     private final Map<String, List<CommandSpec>> sections = sections();
 
@@ -92,13 +96,10 @@ class CliReferenceTest {
     }
 
     private static String describe(CommandSpec command) {
-        String shared = options(command)
-                .filter(option -> isShared(option) && declarer(option) != BaseCommand.class)
-                .map(option -> "`" + option.longestName() + "`")
-                .collect(joining(", "));
+        String shared = sharedOptions(command);
         return Stream.of(
                         "### " + name(command),
-                        "```text\n" + synopsis(command) + "\n```",
+                        synopsis(command),
                         markdown(command.usageMessage().description()),
                         Stream.concat(
                                         command.positionalParameters().stream(),
@@ -111,17 +112,29 @@ class CliReferenceTest {
                 .collect(joining("\n\n"));
     }
 
+    private static String sharedOptions(CommandSpec command) {
+        List<String> names = options(command)
+                .filter(option -> isShared(option) && declarer(option) != BaseCommand.class)
+                .map(option -> option.longestName().substring(2))
+                .toList();
+        boolean callsNodes = names.contains("url") || names.contains("admin");
+        return names.stream()
+                .filter(name -> !callsNodes || !CONNECTION.contains(name))
+                .map(name -> "`--" + name + "`")
+                .collect(joining(", "));
+    }
+
+    /** Returns nothing for a command that has neither parameters nor required options. */
     private static String synopsis(CommandSpec command) {
-        if (command.usageMessage().customSynopsis().length > 0) {
-            return String.join("\n", command.usageMessage().customSynopsis()).formatted();
+        String[] custom = command.usageMessage().customSynopsis();
+        if (custom.length > 0) {
+            return "```text\n" + String.join("\n", custom).formatted() + "\n```";
         }
-        return Stream.of(
-                        Stream.of("likewise", name(command)),
+        String arguments = Stream.concat(
                         options(command).filter(OptionSpec::required).map(CliReferenceTest::label),
-                        Stream.of("[OPTIONS]"),
                         command.positionalParameters().stream().map(CliReferenceTest::usage))
-                .flatMap(words -> words)
                 .collect(joining(" "));
+        return arguments.isEmpty() ? "" : "`likewise " + name(command) + " " + arguments + "`";
     }
 
     private static String usage(PositionalParamSpec parameter) {
@@ -136,7 +149,8 @@ class CliReferenceTest {
     }
 
     private static boolean isShared(OptionSpec option) {
-        return declarer(option).getPackage().equals(BaseCommand.class.getPackage());
+        return declarer(option).getPackage().equals(BaseCommand.class.getPackage())
+                || option.longestName().startsWith("--s3-");
     }
 
     private static Class<?> declarer(OptionSpec option) {
@@ -153,7 +167,7 @@ class CliReferenceTest {
                 + inline(String.join(" ", argument.description()).formatted());
     }
 
-    /** Converts help text, in which indented lines are examples or aligned columns. */
+    /** Converts help text, in which indented lines are aligned columns, or examples of which the page shows one. */
     private static String markdown(String[] help) {
         List<String> blocks = new ArrayList<>();
         List<String> lines = Stream.of(help)
@@ -166,9 +180,14 @@ class CliReferenceTest {
                 while (to < lines.size() && lines.get(to).startsWith("  ")) {
                     to++;
                 }
-                blocks.add(lines.subList(from, to).stream()
-                        .map(indented -> indented.substring(2))
-                        .collect(joining("\n", line.contains("likewise ") ? "```sh\n" : "```text\n", "\n```")));
+                Stream<String> block = lines.subList(from, to).stream().map(indented -> indented.substring(2));
+                if (line.contains("likewise ")) {
+                    block.filter(example -> example.contains(" --"))
+                            .findFirst()
+                            .ifPresent(example -> blocks.add("```sh\n" + example + "\n```"));
+                } else {
+                    blocks.add(block.collect(joining("\n", "```text\n", "\n```")));
+                }
             } else if (!line.isBlank() && !line.equals("Examples:")) {
                 blocks.add(inline(line));
             }

@@ -37,10 +37,8 @@ import picocli.CommandLine.Parameters;
         description = "Checks that each node's counter entries, per-user lists and counts match its stored likes,"
                 + " and has them repaired, as the background audit does. Without posts, it first verifies all files."
                 + " Exits with status 1 if there was any drift, even if it was repaired. The audit continues"
-                + " in the node if you interrupt the command.",
+                + " in the node after Ctrl-C or --timeout.",
         footer = {
-            "",
-            "After Ctrl-C or --timeout the node continues the audit.",
             "",
             "Examples:",
             "  likewise cluster audit",

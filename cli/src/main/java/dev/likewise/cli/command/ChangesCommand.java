@@ -23,10 +23,8 @@ import picocli.CommandLine.Option;
 /** {@code likewise changes}. */
 @Command(
         name = "changes",
-        description =
-                "Prints the changes of the whole cluster, one JSON object per line. Any node or gateway serves them. Each page ends with a line that holds only a cursor. Needs the"
-                        + " scope events:read, or events:everything for --of everything. Exits with status 4 if the"
-                        + " node no longer has the changes after the cursor.",
+        description = "Prints the changes of the whole cluster, one JSON object per line. Any node or gateway serves"
+                + " them. Needs the scope events:read, or events:everything for --of everything.",
         footer = {
             "",
             "A line holds a state, not a difference. Each page is followed by a line with only a cursor, which is valid"

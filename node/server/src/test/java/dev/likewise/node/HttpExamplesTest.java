@@ -51,7 +51,6 @@ class HttpExamplesTest {
         masks.put("INCARNATION\":\"\\d+\"", "INCARNATION\":\"N\"");
         masks.put("\"counter\":\\d+", "\"counter\":N");
         masks.put("\"eu\":\\d+", "\"eu\":N");
-        masks.put("audits/[0-9a-z]+-\\d+", "audits/ID");
         masks.put("\\s+", " ");
         return masks;
     }
@@ -65,7 +64,7 @@ class HttpExamplesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"http-api.md,10", "http-conventions.md,10", "live-counts.md,1"})
+    @CsvSource({"http-api.md,9", "http-conventions.md,10", "live-counts.md,1"})
     void documentedOutputMatchesActualOutput(String name, int commandsMin) throws Exception {
         Path page = REFERENCE.resolve(name);
         Prerequisites.program("curl", "curl");

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
                 + " updated as more arrive. Needs the scope events:everything.",
         footer = {
             "",
-            "The command runs until Ctrl-C, and needs the scope events:everything. Run one for the whole cluster. Changes"
+            "The command runs until Ctrl-C. Run one for the whole cluster. Changes"
                     + " from before its first start make no messages. After a restart with the same --data, no"
                     + " message is lost. A webhook may get one twice, with the same webhook-id.",
             "",

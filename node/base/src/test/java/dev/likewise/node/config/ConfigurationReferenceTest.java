@@ -20,7 +20,10 @@ import dev.likewise.testkit.GeneratedDocs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -73,11 +76,15 @@ class ConfigurationReferenceTest {
 
     @Test
     void settingsThatMustAgreeAreCurrent() throws IOException {
-        String rows = NodeConfig.ITEMS.values().stream()
-                .filter(item -> item.setting().agree() != Agreement.LOCAL)
-                .map(item -> "| `" + item.name() + "` | " + compared(item) + " | "
-                        + atNode(item) + " | "
-                        + atGateway(item) + " |\n")
+        Map<String, List<String>> namesByRule = new LinkedHashMap<>();
+        for (SettingItem item : NodeConfig.ITEMS.values()) {
+            if (item.setting().agree() != Agreement.LOCAL) {
+                String rule = compared(item) + " | " + atNode(item) + " | " + atGateway(item);
+                namesByRule.computeIfAbsent(rule, unused -> new ArrayList<>()).add(item.name());
+            }
+        }
+        String rows = namesByRule.entrySet().stream()
+                .map(row -> "| `" + String.join("`, `", row.getValue()) + "` | " + row.getKey() + " |\n")
                 .collect(Collectors.joining());
 
         GeneratedDocs.assertSection(

@@ -27,17 +27,20 @@ class HttpApiReferenceTest {
 
     private static String section(ApiDocument document, JsonNode tag) {
         String name = tag.path("name").asText();
+        String description = tag.path("description").asText();
         String rows = document.operations().stream()
                 .filter(operation -> operation.isTagged(name))
-                .map(HttpApiReferenceTest::row)
+                .map(operation -> row(operation, description))
                 .collect(Collectors.joining("\n"));
-        return "## %s\n\n%s\n\n| Endpoint | Description |\n|---|---|\n%s"
-                .formatted(name, tag.path("description").asText(), rows);
+        return "## %s\n\n%s\n\n| Endpoint | Description |\n|---|---|\n%s".formatted(name, description, rows);
     }
 
-    private static String row(Operation operation) {
-        String feature =
-                operation.feature().map(name -> " (feature `" + name + "`)").orElse("");
+    private static String row(Operation operation, String introduction) {
+        String feature = operation
+                .feature()
+                .filter(name -> !introduction.contains("Needs the feature `" + name + "`"))
+                .map(name -> " (feature `" + name + "`)")
+                .orElse("");
         String scope = SCOPE.matcher(operation.node().path("description").asText())
                 .results()
                 .map(found -> " (scope " + found.group(1) + ")")

@@ -54,7 +54,6 @@ const SCENES = {
   async console({ us }) {
     const page = await open(us.http, { ready: ".verdict[data-level=healthy]", height: 820 });
     await sleep(25_000);
-    await save("console", page);
     await page.click("#partition");
     await page.waitForSelector("text=Neither side can tell");
     await sleep(2500);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class CommentExportsTest {
     private static final Path GUIDE = Path.of("../docs/how-to/migrate/comments.md");
+    private static final Path SCRIPT = Path.of("../docs/examples/comments.py");
 
     /** The limit of a comment falls inside a character. */
     private static final String LONG_TEXT = "€".repeat(4_000);
@@ -105,8 +106,7 @@ class CommentExportsTest {
     /** Writes {@code comments.ndjson}, and returns what the script has reported. */
     private List<String> convert(String guide) throws IOException {
         Prerequisites.program("python3", "python3");
-        Files.writeString(
-                dir.resolve("comments.py"), guide.split("```python\n", -1)[1].split("```", -1)[0]);
+        Files.writeString(dir.resolve("comments.py"), Files.readString(SCRIPT));
         for (String name : List.of("disqus.xml", "wordpress.xml")) {
             try (InputStream sample = getClass().getResourceAsStream(name)) {
                 Files.writeString(

@@ -90,10 +90,9 @@ final class BenchOptions {
     @Option(
             names = "--likes",
             paramLabel = "N",
-            description =
-                    "Likes in a preloaded store (default: 10 million in feed, 50 million in"
-                            + " soak, and 100 million in large-store; with --slow-disk, 200 million in soak and"
-                            + " 8 million in large-store).")
+            description = "Likes in a preloaded store (default: 10 million in feed, 50 million in"
+                    + " soak, and 100 million in large-store; with --slow-disk, 200 million in soak and"
+                    + " 8 million in large-store).")
     Integer likes;
 
     @Option(

@@ -88,10 +88,9 @@ public final class ChaosCommand extends BaseCommand {
             names = "--faults",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "Faults to inject: names from --list, none, or all (default: all that this machine supports"
-                            + " except jump, because sessions and as_of give no guarantees with such clocks). Without"
-                            + " --acks two-regions, lost-region loses likes, and is injected only if you name it.")
+            description = "Faults to inject: names from --list, none, or all (default: all that this machine supports"
+                    + " except jump, because sessions and as_of give no guarantees with such clocks). Without"
+                    + " --acks two-regions, lost-region loses likes, and is injected only if you name it.")
     private List<String> faults = List.of();
 
     @Option(

@@ -39,6 +39,7 @@ class SoakTest {
     private static final int LEVEL_AFTER_MINUTES = 60;
 
     private static final double GROWTH_MAX = 1.1;
+    private static final int HISTOGRAM_LINES = 8;
 
     @TempDir
     Path dir;
@@ -115,6 +116,8 @@ class SoakTest {
                     .redirectErrorStream(true)
                     .start();
             String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            // The largest classes show what has grown.
+            histogram.lines().limit(HISTOGRAM_LINES).forEach(SoakTest::log);
             sizes.put(node.getKey() + " live heap", number("Total\\s+\\d+\\s+(\\d+)", histogram) >> 20);
         }
         return sizes;

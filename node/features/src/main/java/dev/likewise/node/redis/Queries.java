@@ -89,9 +89,12 @@ final class Queries {
         };
         // The scope of this port is the one that writes likes, which includes learning whether a write changed one.
         if (!(command.isWrite() && subject.isLikesOfPost())) {
-            visibility.missingScope(handshake.caller(), subject.relation(), view).ifPresent(scope -> {
-                throw handshake.refuse(handshake.caller(), command.verb(), "NOPERM the token lacks the scope " + scope);
-            });
+            visibility
+                    .missingScope(handshake.caller(), subject.relation(), view)
+                    .ifPresent(scope -> {
+                        throw handshake.refuse(
+                                handshake.caller(), command.verb(), "NOPERM the token lacks the scope " + scope);
+                    });
         }
         return subject;
     }

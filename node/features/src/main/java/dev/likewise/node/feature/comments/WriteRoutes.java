@@ -32,7 +32,6 @@ import dev.likewise.replication.replica.StepOutcome.WriteResult;
 import dev.likewise.replication.store.IdempotencyRecord;
 import dev.likewise.replication.store.IdempotencyRecord.IdempotencyKey;
 import dev.likewise.replication.store.ShardReader.PresentElement;
-import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -248,8 +247,7 @@ public final class WriteRoutes {
         if (idempotencyRecord.fingerprint() != fingerprint) {
             throw IdempotencyKeys.keyReused(TapRoute.KEY_HEADER);
         }
-        String id =
-                newComment.idFor(idempotencyRecord.version().time().millis(), textOf(key));
+        String id = newComment.idFor(idempotencyRecord.version().time().millis(), textOf(key));
         addIfAbsent(newComment, id, Optional.of(idempotencyRecord), responder);
     }
 

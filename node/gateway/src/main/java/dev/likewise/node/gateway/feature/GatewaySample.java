@@ -71,7 +71,8 @@ public final class GatewaySample implements SampleExtra.Source {
 
     private CompletableFuture<List<Optional<List<Liker>>>> fetch(CellMap map, SampleQuery query, QueryContext context) {
         if (map.cells().size() == 1) {
-            return call(map.cells().get(0), SampleFeature.SAMPLES, query, context).thenApply(GatewaySample::decode);
+            return call(map.cells().get(0), SampleFeature.SAMPLES, query, context)
+                    .thenApply(GatewaySample::decode);
         }
         if (query.hasFollows()) {
             return candidates(map.cells().stream(), query, context)

@@ -24,10 +24,11 @@ const SCENES = {
     const page = await open(us.http + "/example", { ready: "two-comment-list article", width: 1000 });
     await page.evaluate(() => {
       const post = document.querySelector("article");
+      post.querySelector("svg").setAttribute("preserveAspectRatio", "xMidYMid slice");
       post.querySelector("like-button").outerHTML = `<like-button post="dev-sunrise" likers></like-button>`;
       document.querySelector("main").replaceChildren(post, document.querySelector("two-comment-list"));
     });
-    await page.addStyleTag({ content: "main { grid-template-columns: 1fr 1fr; gap: 2rem; padding: 1.5rem }" });
+    await page.addStyleTag({ content: "main { grid-template-columns: 1fr 1fr; gap: 2rem; padding: 1.5rem } article svg { flex: 1 } article p { flex: none }" });
     await page.click("like-button button");
     await page.waitForSelector("like-button [aria-pressed=true]");
     await page.mouse.move(0, 0);

@@ -6,6 +6,7 @@ import dev.likewise.node.browser.Browser;
 import dev.likewise.node.contract.openapi.ApiDocument;
 import dev.likewise.node.testing.RunningNode;
 import dev.likewise.testkit.Slow;
+import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +74,15 @@ class ApiReferencePageTest {
 
         details.forEach(browser::find);
         browser.assertAccessible("unfolded");
+    }
+
+    @Test
+    void linkToAnOperationShowsTheParametersOfItsPath() {
+        browser.open(URI.create("about:blank"));
+        browser.open(node.uri("/docs#/Likes/like"));
+
+        assertThat(browser.find(LIKE + "input[aria-label=post]").getDomProperty("value"))
+                .isEqualTo("sunrise");
     }
 
     @Test

@@ -22,6 +22,13 @@ function rarity(parameter) {
     return parameter.get('required') ? 0 : parameter.has('example') ? 1 : RARE;
 }
 
+/** Swagger UI leaves the parameters of a path unresolved in an operation that the page's URL opens. */
+function resolvePathParameters({ paths, components }) {
+    for (const path of Object.values(paths)) {
+        path.parameters &&= path.parameters.map(each => components.parameters[each.$ref?.split('/').pop()] ?? each);
+    }
+}
+
 function listSections(tags) {
     document.querySelector('nav ul').replaceChildren(...tags.map(({ name }) => {
         const link = Object.assign(document.createElement('a'), { href: `#/${name}`, textContent: name });
@@ -51,6 +58,7 @@ function likewise({ React: { createElement: h, Fragment, useState } }) {
                 wrapActions: {
                     updateJsonSpec: update => spec => {
                         listSections(spec.tags);
+                        resolvePathParameters(spec);
                         return update({ ...spec, servers: [{ url: server }] });
                     },
                 },

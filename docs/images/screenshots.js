@@ -24,7 +24,7 @@ const SCENES = {
     const page = await open(us.http + "/example", { ready: "two-comment-list article", width: 1000 });
     await page.evaluate(() => {
       const post = document.querySelector("article");
-      post.querySelector("svg").setAttribute("preserveAspectRatio", "xMidYMid slice");
+      post.querySelector("svg").setAttribute("viewBox", "64 0 228 180");
       post.querySelector("like-button").outerHTML = `<like-button post="dev-sunrise" likers></like-button>`;
       document.querySelector("main").replaceChildren(post, document.querySelector("two-comment-list"));
     });

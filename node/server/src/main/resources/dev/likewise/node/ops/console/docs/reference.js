@@ -23,9 +23,12 @@ function rarity(parameter) {
 }
 
 /** Swagger UI leaves the parameters of a path unresolved in an operation that the page's URL opens. */
-function resolvePathParameters({ paths, components }) {
+function movePathParametersToOperations(paths) {
     for (const path of Object.values(paths)) {
-        path.parameters &&= path.parameters.map(each => components.parameters[each.$ref?.split('/').pop()] ?? each);
+        for (const operation of Object.values(path).filter(each => each.responses)) {
+            operation.parameters = [...path.parameters ?? [], ...operation.parameters ?? []];
+        }
+        delete path.parameters;
     }
 }
 
@@ -58,7 +61,7 @@ function likewise({ React: { createElement: h, Fragment, useState } }) {
                 wrapActions: {
                     updateJsonSpec: update => spec => {
                         listSections(spec.tags);
-                        resolvePathParameters(spec);
+                        movePathParametersToOperations(spec.paths);
                         return update({ ...spec, servers: [{ url: server }] });
                     },
                 },

@@ -49,6 +49,9 @@ import picocli.CommandLine.Parameters;
 public final class AuditCommand extends ClientCommand {
     private static final int POSTS_MAX = 1_000;
 
+    /** An audit may take days, but it ends when its node stops. */
+    private static final Duration LONGEST_OUTAGE = Duration.ofMinutes(1);
+
     @Parameters(
             paramLabel = "POST",
             arity = "0..*",
@@ -90,7 +93,7 @@ public final class AuditCommand extends ClientCommand {
         List<NodeResponse<Audit>> audits = new ArrayList<>();
         nodes.forEach(node -> audits.add(node.startAudit(names, acceptLoss)));
         try {
-            new Polling(shell.time(), timeoutOr(Polling.FOREVER))
+            new Polling(shell.time(), timeoutOr(Polling.FOREVER), LONGEST_OUTAGE)
                     .until(Optional::isEmpty, () -> refresh(nodes, audits, output))
                     .ifPresent(slow -> {
                         throw Failure.rejected("the audit is still running: see " + slow.url() + "/v1/admin/audits/"

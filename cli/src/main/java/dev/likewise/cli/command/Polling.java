@@ -18,11 +18,18 @@ final class Polling {
     private final Time time;
     private final long start;
     private final Duration timeout;
+    private final Duration longestOutage;
 
     Polling(Time time, Duration atMost) {
+        this(time, atMost, FOREVER);
+    }
+
+    /** @param longestOutage how long {@link #until} retries temporary failures after the last response */
+    Polling(Time time, Duration atMost, Duration longestOutage) {
         this.time = time;
         this.start = time.nanos();
         this.timeout = atMost;
+        this.longestOutage = longestOutage;
     }
 
     /**
@@ -34,6 +41,7 @@ final class Polling {
     <T> T until(Predicate<T> acceptable, Supplier<T> request) {
         Duration pause = FIRST_PAUSE;
         T response = request.get();
+        Duration respondedAfter = waited();
         Failure outage = null;
         while ((outage != null || !acceptable.test(response)) && waited().compareTo(timeout) < 0) {
             Duration left = timeout.minus(waited());
@@ -45,9 +53,10 @@ final class Polling {
             pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
             try {
                 response = request.get();
+                respondedAfter = waited();
                 outage = null;
             } catch (Failure e) {
-                if (!e.isTemporary()) {
+                if (!e.isTemporary() || waited().minus(respondedAfter).compareTo(longestOutage) >= 0) {
                     throw e;
                 }
                 outage = e;

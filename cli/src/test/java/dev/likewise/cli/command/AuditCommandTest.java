@@ -183,6 +183,19 @@ class AuditCommandTest {
     }
 
     @Test
+    void nodeThatStopsRespondingEndsTheWait() {
+        AtomicInteger seen = new AtomicInteger();
+        us.responding(request -> seen.incrementAndGet() <= 2
+                ? Reply.json(audit("running", 0, "", ""))
+                : Reply.problem(503, "the node is shutting down"));
+        CommandRun run = CommandRun.of("cluster", "audit", "--timeout", "10m", "--admin", us.url());
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.REJECTED);
+        assertThat(run.err()).contains("the node is shutting down");
+        assertThat(us.requests()).hasSizeBetween(50, 80);
+    }
+
+    @Test
     void auditThatFailedIsNeitherCleanNorDrift() {
         respond(us, 1, audit("failed", 0, "", ""));
         CommandRun run = CommandRun.of("cluster", "audit", "--admin", us.url());

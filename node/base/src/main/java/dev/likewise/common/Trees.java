@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -75,6 +76,22 @@ public final class Trees {
             }
         });
         return sum[0];
+    }
+
+    /** The time of the latest change to the directory or to any file in it. */
+    public static Instant lastModified(Path tree) throws IOException {
+        Instant[] latest = {Files.getLastModifiedTime(tree).toInstant()};
+        Files.walkFileTree(tree, new ExistingFiles() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                Instant modified = attributes.lastModifiedTime().toInstant();
+                if (modified.isAfter(latest[0])) {
+                    latest[0] = modified;
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return latest[0];
     }
 
     /** Skips entries that do not exist, including the root. */

@@ -193,7 +193,7 @@ public final class Restore {
                     Optional.empty(),
                     Optional.empty(),
                     DataDirectory.identity(dir).replica(),
-                    Files.getLastModifiedTime(dir.resolve(DB)).toInstant().truncatedTo(ChronoUnit.MILLIS),
+                    Trees.lastModified(dir.resolve(DB)).truncatedTo(ChronoUnit.MILLIS),
                     Trees.bytes(dir.resolve(DB)));
         } catch (StoreException e) {
             throw DiskException.rejected("'" + dir + "' cannot be restored: " + e.getMessage());

@@ -28,6 +28,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -265,6 +267,20 @@ class BackupTest {
                     .isInstanceOf(DiskException.class)
                     .hasMessageContaining("has writes that have not been recovered");
         }
+    }
+
+    /** A write to an existing file does not change the time of its directory. */
+    @Test
+    void volumeSnapshotIsDatedByItsLastWrite() throws Exception {
+        Instant beforeLastWrite;
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.bootstrap("us");
+            beforeLastWrite = Instant.now().minusSeconds(1);
+            likes(us, 0, 10);
+        }
+        Files.setLastModifiedTime(data("us").resolve("db"), FileTime.from(beforeLastWrite.minusSeconds(3600)));
+
+        assertThat(new Restore(data("us"), dir.resolve("restored")).run().at()).isAfter(beforeLastWrite);
     }
 
     /** Each has quarantined its store and waits for the other. */

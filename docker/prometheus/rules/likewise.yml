@@ -250,7 +250,8 @@ groups:
           runbook_url: '{{ range query "likewise:runbooks" }}{{ .Labels.url }}{{ end }}/docs/operate/runbooks/load#likewiseerrorbudgetslow'
       - alert: LikewiseLatencyHigh
         # Either burn rate, for the latency objectives: 99.9 % of taps within 100 ms, and 99.99 % of reads within 50 ms.
-        # Taps that require a second copy have 500 ms.
+        # Taps that require a second copy have 500 ms. A burst stays in the short window for five minutes, so the alert
+        # waits longer than that, and fires only while the node is still slow.
         expr: |
           topk by (instance) (1,
             (
@@ -263,17 +264,17 @@ groups:
                 and likewise:slow_reads:increase1h >= 20
             ) or (
               likewise:slow_taps:increase6h / likewise:taps:increase6h > 6 * 0.001
-                and likewise:slow_taps:increase30m / likewise:taps:increase30m > 6 * 0.001
+                and likewise:slow_taps:increase5m / likewise:taps:increase5m > 6 * 0.001
                 and likewise:slow_taps:increase6h >= 20
             ) or (
               likewise:slow_reads:increase6h / likewise:reads:increase6h > 6 * 0.0001
-                and likewise:slow_reads:increase30m / likewise:reads:increase30m > 6 * 0.0001
+                and likewise:slow_reads:increase5m / likewise:reads:increase5m > 6 * 0.0001
                 and likewise:slow_reads:increase6h >= 20
             )
           )
           unless on (instance) likewise:errors:reported
           unless on (instance) likewise:sibling:impaired
-        for: 5m
+        for: 10m
         labels:
           severity: warning
           slo: ""
@@ -650,16 +651,6 @@ groups:
         labels:
           slo: taps
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status=~"5.."}[30m]))
-      - record: likewise:slow_taps:increase30m
-        labels:
-          slo: taps
-        expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45].."}[30m]))
-          - (
-            sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.5"}[30m]))
-              and on (instance) likewise_acks_strict == 1
-            or sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/me/likes",method=~"POST|DELETE",status!~"[45]..",le="0.1"}[30m]))
-          )
       - record: likewise:taps:increase1h
         labels:
           slo: taps
@@ -718,12 +709,6 @@ groups:
         labels:
           slo: reads
         expr: sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status=~"5.."}[30m]))
-      - record: likewise:slow_reads:increase30m
-        labels:
-          slo: reads
-        expr: |
-          sum by (instance) (increase(likewise_http_request_duration_seconds_count{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45].."}[30m]))
-          - sum by (instance) (increase(likewise_http_request_duration_seconds_bucket{route=~"/v1/posts/{post}/likes|/v1/likes|/v1/me/liked|/v1/me/likes|/v1/posts/{post}/likers",method=~"GET|HEAD",status!~"[45]..",le="0.05"}[30m]))
       - record: likewise:reads:increase1h
         labels:
           slo: reads

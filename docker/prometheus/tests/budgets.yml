@@ -177,6 +177,20 @@ tests:
               runbook_url: http://localhost:8080/docs/operate/runbooks/load#likewiselatencyhigh
       - eval_time: 390m
         alertname: LikewiseErrorBudgetFast
+  - name: two slow minutes never fire the latency warning
+    interval: 1m
+    input_series:
+      - series: 'likewise_http_request_duration_seconds_bucket{instance="us-1",route="/v1/posts/{post}/likes",method="POST",status="201",le="0.1"}'
+        values: '0+300x10 3000 3000+300x40'
+      - series: 'likewise_http_request_duration_seconds_count{instance="us-1",route="/v1/posts/{post}/likes",method="POST",status="201"}'
+        values: '0+300x52'
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: LikewiseLatencyHigh
+      - eval_time: 22m
+        alertname: LikewiseLatencyHigh
+      - eval_time: 35m
+        alertname: LikewiseLatencyHigh
   - name: one slow or failed like in a quiet hour does not fire
     interval: 1m
     input_series:

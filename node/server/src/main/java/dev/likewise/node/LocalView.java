@@ -87,6 +87,11 @@ record LocalView(
     }
 
     @Override
+    public boolean isOutdated() {
+        return engine.lifecycle().isInConflict();
+    }
+
+    @Override
     public boolean isJoining() {
         return engine.lifecycle().lacksData()
                 || (engine.lifecycle().isPending(Phase.CATCHING_UP)

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 /** One node founds a cluster. All others join it, also after the loss of a disk. */
 @Slow
@@ -99,8 +100,40 @@ class InitAndJoinTest {
         }
     }
 
+    /** A restored backup is such a node, and may have the data of users who have since been erased. */
+    @Test
+    void founderWhosePeersAreInAnotherClusterServesNoData() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            String address = freeAddresses(1).get(0);
+            Node eu = cluster.bootstrap(cluster.config("eu").with("gossip", address));
+            TestCluster.await(List.of(tap(eu, "p", "bob", true)));
+            NodeConfig config = cluster.config("us").with("peer", address).with("redis", "127.0.0.1:0");
+            Node.initialize(config);
+
+            try (Node us = Node.start(config);
+                    Jedis redis = new Jedis(
+                            "127.0.0.1", us.redisAddress().orElseThrow().getPort())) {
+                await().until(() -> us.view().notReady().orElse("").contains("its peers are in another"));
+
+                for (String path : List.of("/v1/posts/p/likes", "/v1/posts/p/likers", "/v1/posts/p/likers/ann")) {
+                    HttpResponse<String> response = read(us, path);
+                    assertThat(response.statusCode()).as(path).isEqualTo(503);
+                    assertThat(response.body()).contains("its peers are in another");
+                }
+                assertThatThrownBy(() -> redis.scard("p")).hasMessageStartingWith("LOADING");
+                assertThat(read(us, "/v1/posts/p/vector").statusCode())
+                        .as("an operator compares the counts of both sides")
+                        .isEqualTo(200);
+            }
+        }
+    }
+
     private HttpResponse<String> read(Node node) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + "/v1/posts/p/likes");
+        return read(node, "/v1/posts/p/likes");
+    }
+
+    private HttpResponse<String> read(Node node, String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path);
         return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
 

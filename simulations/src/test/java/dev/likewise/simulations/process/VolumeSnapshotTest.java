@@ -64,6 +64,8 @@ class VolumeSnapshotTest extends TwoRegions {
             copy.start(peers);
             awaitHealth(copy, "runs on a copy of a member's store");
             awaitReadiness(503, copy);
+            assertThat(client.ask(copy.url() + "/v1/posts/p/likes", "").status())
+                    .isEqualTo(503);
             writeTo(copy);
             awaitHealth(eu, "dialed by another cluster or by a copy");
             if (!peers.isEmpty()) {

@@ -40,6 +40,14 @@ public interface ServerView {
      */
     boolean isJoining();
 
+    /**
+     * Returns whether the node has found that its data is not that of its cluster, as with a restored backup or a copy
+     * of a volume. Such data may include users who have since been erased.
+     */
+    default boolean isOutdated() {
+        return false;
+    }
+
     /** Returns the identity of the cluster's data; an empty string on a gateway, and on a node that has none yet. */
     default String clusterId() {
         return members().cluster().isNone() ? "" : members().cluster().toString();

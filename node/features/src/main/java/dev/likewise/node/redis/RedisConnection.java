@@ -349,7 +349,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
             case SISMEMBER, SMISMEMBER, SCARD, SRANDMEMBER, SSCAN, SMEMBERS, SINTER, EXISTS, TYPE, GET, MGET ->
                 query(command);
             case SUBSCRIBE, PSUBSCRIBE -> {
-                requireInitialSync();
+                requireClusterData();
                 subscriber.run(command);
             }
             case UNSUBSCRIBE, PUNSUBSCRIBE -> subscriber.run(command);
@@ -409,15 +409,15 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Requ
         return command.size() == 2 ? command.word(1) : Replies.Status.PONG;
     }
 
-    /** Rejects reads until the initial sync is complete, because the node would report counts that start from 0. */
-    private void requireInitialSync() {
-        if (services.view().isJoining()) {
+    /** Rejects reads while the node lacks its cluster's data, because it would report wrong counts. */
+    private void requireClusterData() {
+        if (services.view().isJoining() || services.view().isOutdated()) {
             throw RedisError.loading();
         }
     }
 
     private void query(Command command) {
-        requireInitialSync();
+        requireClusterData();
         awaitingBytes = command.bytesInMemory();
         Consumer<RegisterReader> read = reader -> resume(server.queries.reply(command, handshake, reader));
         if (command.size() > LOOP_WORDS_MAX) {

@@ -90,8 +90,11 @@ public record Services(
         pool.run(responder, () -> responder.respond(response.get()));
     }
 
-    /** Makes a route unavailable until the initial sync is complete, because counts would start from 0 before that. */
-    public RouteSpec afterInitialSync(RouteSpec spec) {
+    /**
+     * Makes a route unavailable while the node lacks its cluster's data: during the initial sync, when counts would
+     * start from 0, and while its own data is {@linkplain ServerView#isOutdated outdated}.
+     */
+    public RouteSpec requiringClusterData(RouteSpec spec) {
         return spec.with(new Route.Wrapper(spec.route()) {
             @Override
             public void admit(Request request) {
@@ -101,9 +104,18 @@ public record Services(
                             view().notReadable().orElse("joining: the initial sync is in progress")
                                     + "; try another node");
                 }
+                rejectIfOutdated();
                 super.admit(request);
             }
         });
+    }
+
+    /** @throws ServiceException if the node's data is {@linkplain ServerView#isOutdated outdated} */
+    public void rejectIfOutdated() {
+        if (view().isOutdated()) {
+            throw new ServiceException(
+                    ErrorCode.NOT_READABLE, view().notReadable().orElse("the data is outdated") + "; try another node");
+        }
     }
 
     /**

@@ -124,7 +124,7 @@ record MembershipChecks(
                         "has founded cluster " + cluster() + ", but its peers are in another",
                         "",
                         Danger.SAFE,
-                        "It is not ready and rejects writes, because its data may be outdated.",
+                        "It rejects reads and writes, because its data may be outdated.",
                         "Let it join that cluster. To keep it separate, as in a backup test, restart it without --peer.",
                         List.of(),
                         "likewiseclusterconflict"));

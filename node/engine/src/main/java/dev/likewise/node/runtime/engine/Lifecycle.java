@@ -49,7 +49,7 @@ public final class Lifecycle {
         DISK_FULL,
         STORE_FAILED,
         DISK_STALLED,
-        /** Also sends reads elsewhere. The node is a copy, or belongs in another cluster, so its data is outdated. */
+        /** Also stops reads. The node is a copy, or belongs in another cluster, so its data is outdated. */
         CONFLICT,
         CLOCK_WRONG,
         /** Also stops reads. It is reported only once the node has its data, because no remedy works before that. */
@@ -86,6 +86,7 @@ public final class Lifecycle {
     private Phase phase = Phase.STARTING;
 
     private volatile Status status;
+    private volatile boolean inConflict;
 
     public Lifecycle() {
         require(Phase.STARTING, "the node is starting");
@@ -160,6 +161,7 @@ public final class Lifecycle {
     }
 
     private void publish() {
+        inConflict = faults.containsKey(Fault.CONFLICT);
         Optional<String> unreadable = Optional.ofNullable(faults.get(Fault.MISSED_CUTOVER))
                 .filter(any -> !phase.isBefore(Phase.CATCHING_UP))
                 .or(() -> Optional.ofNullable(faults.get(Fault.CONFLICT)))
@@ -188,6 +190,11 @@ public final class Lifecycle {
 
     public boolean isPending(Phase startup) {
         return status.pending().contains(startup);
+    }
+
+    /** Returns whether {@link Fault#CONFLICT} applies. Every read calls this, so it takes no lock. */
+    public boolean isInConflict() {
+        return inConflict;
     }
 
     /** Returns whether the node has yet to obtain a complete copy of the data. */

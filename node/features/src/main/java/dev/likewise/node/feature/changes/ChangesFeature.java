@@ -94,8 +94,8 @@ public final class ChangesFeature implements Feature {
     @Override
     public List<RouteSpec> routes() {
         return FeedQuery.routes(
-                services.afterInitialSync(ChangesRoute.spec(this::changes, log::progress, streams, services)),
-                services.afterInitialSync(RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export)),
+                services.requiringClusterData(ChangesRoute.spec(this::changes, log::progress, streams, services)),
+                services.requiringClusterData(RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export)),
                 FeedQuery.rangesSpec(services, request -> {
                     requireCell(request, Optional.of(UserRange.ALL));
                     return List.of(UserRange.ALL);

@@ -135,7 +135,7 @@ public final class CommentsFeature implements Feature, PostExtra {
     @Override
     public List<RouteSpec> routes() {
         return CommentRoute.table(this::route).stream()
-                .map(services::afterInitialSync)
+                .map(services::requiringClusterData)
                 .toList();
     }
 

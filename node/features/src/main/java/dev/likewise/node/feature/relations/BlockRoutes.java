@@ -38,7 +38,7 @@ public record BlockRoutes(SharedServices shared) implements Feature {
     @Override
     public List<RouteSpec> routes() {
         return Stream.concat(routes("/v1/me/blocked", Relation.BLOCKS), routes("/v1/me/restricted", Relation.RESTRICTS))
-                .map(shared.services()::afterInitialSync)
+                .map(shared.services()::requiringClusterData)
                 .toList();
     }
 

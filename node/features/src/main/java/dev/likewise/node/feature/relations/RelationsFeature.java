@@ -53,7 +53,7 @@ public final class RelationsFeature implements Feature {
                 read("/v1/users/{actor}/relations/{relation}", lists::targets),
                 read("/v1/users/{actor}/relations/{relation}/count", lists::countTargets),
                 shared.services()
-                        .afterInitialSync(RouteSpec.change(
+                        .requiringClusterData(RouteSpec.change(
                                 HttpMethod.DELETE, "/v1/me/followers/{other}", blocks::removeFollower)));
     }
 
@@ -68,7 +68,7 @@ public final class RelationsFeature implements Feature {
     }
 
     private RouteSpec read(String template, RelationRoute route) {
-        return shared.services().afterInitialSync(RouteSpec.get(template, shared.onHomeNode(resolving(route))));
+        return shared.services().requiringClusterData(RouteSpec.get(template, shared.onHomeNode(resolving(route))));
     }
 
     private RouteSpec write(HttpMethod method) {
@@ -80,7 +80,7 @@ public final class RelationsFeature implements Feature {
                     taps.prepare(request, responder, new Subject(relation, request.pathId(TARGET)))
                             .run();
                 }));
-        return shared.services().afterInitialSync(spec);
+        return shared.services().requiringClusterData(spec);
     }
 
     private void declarations(Request request, Responder responder) {

@@ -91,7 +91,7 @@ public final class UserExportRoute implements Feature, Route {
     @Override
     public List<RouteSpec> adminRoutes() {
         return List.of(shared.services()
-                .afterInitialSync(
+                .requiringClusterData(
                         RouteSpec.query("/v1/admin/users:export", this).allow(Role.PRIVACY)));
     }
 

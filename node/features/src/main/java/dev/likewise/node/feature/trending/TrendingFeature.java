@@ -13,7 +13,7 @@ public record TrendingFeature(SharedServices shared, HotPosts hot) implements Fe
 
     @Override
     public List<RouteSpec> routes() {
-        return List.of(shared.services().afterInitialSync(TrendingRoute.spec(shared, reader -> hot.trends())));
+        return List.of(shared.services().requiringClusterData(TrendingRoute.spec(shared, reader -> hot.trends())));
     }
 
     @Override

@@ -73,7 +73,7 @@ public final class ViewersFeature implements Feature, PostExtra {
 
     @Override
     public List<RouteSpec> routes() {
-        return List.of(services.afterInitialSync(views(new ViewsRoute())));
+        return List.of(services.requiringClusterData(views(new ViewsRoute())));
     }
 
     @Override

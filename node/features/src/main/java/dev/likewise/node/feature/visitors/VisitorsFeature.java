@@ -18,7 +18,7 @@ public final class VisitorsFeature implements Feature {
         Services services = shared.services();
         routes = List.of(
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/visitors", new VisitorRoute(services, events)),
-                services.afterInitialSync(
+                services.requiringClusterData(
                         RouteSpec.changeWithBody(HttpMethod.POST, "/v1/me/adopt", new AdoptRoute(shared, events))));
     }
 

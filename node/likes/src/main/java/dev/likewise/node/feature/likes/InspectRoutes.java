@@ -143,6 +143,7 @@ final class InspectRoutes {
                 request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.writes().requireInThisCell(key);
         services.credentials().requireScope(request, SCOPE);
+        services.rejectIfOutdated();
         shared.reader().respondCold(responder, reader -> {
             shared.visibility().requireLike(request, reader, key);
             return Response.json(readRegister(reader, key));

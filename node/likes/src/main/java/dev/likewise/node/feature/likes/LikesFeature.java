@@ -59,22 +59,24 @@ public final class LikesFeature implements Feature {
         return List.of(
                 TapRoute.spec(HttpMethod.POST, "/v1/posts/{post}/likes", shared),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/posts/{post}/likes", shared),
-                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likes", shared.onHomeNode(counts::count))),
-                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/likers", shared.onHomeNode(lists::likers))),
-                services.afterInitialSync(RouteSpec.get("/v1/likes", shared.onHomeNode(counts::page))),
-                services.afterInitialSync(RouteSpec.query("/v1/likes:lookup", shared.onHomeNode(counts::lookup))),
+                services.requiringClusterData(
+                        RouteSpec.get("/v1/posts/{post}/likes", shared.onHomeNode(counts::count))),
+                services.requiringClusterData(
+                        RouteSpec.get("/v1/posts/{post}/likers", shared.onHomeNode(lists::likers))),
+                services.requiringClusterData(RouteSpec.get("/v1/likes", shared.onHomeNode(counts::page))),
+                services.requiringClusterData(RouteSpec.query("/v1/likes:lookup", shared.onHomeNode(counts::lookup))),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/likes:batch", batches),
-                services.afterInitialSync(RouteSpec.get("/v1/me/liked", shared.onHomeNode(counts::liked))),
-                services.afterInitialSync(RouteSpec.get("/v1/me/likes", shared.onHomeNode(lists::myLikes))),
+                services.requiringClusterData(RouteSpec.get("/v1/me/liked", shared.onHomeNode(counts::liked))),
+                services.requiringClusterData(RouteSpec.get("/v1/me/likes", shared.onHomeNode(lists::myLikes))),
                 TapRoute.spec(HttpMethod.POST, "/v1/me/likes", shared),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes", shared),
                 RouteSpec.get("/v1/reactions", reactions::reactionNames).allowAnyone(),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
                 RouteSpec.get("/v1/posts/{post}/likers/{user}", inspect::register),
-                services.afterInitialSync(RouteSpec.get("/v1/posts/{post}/settings", settings::getPostSettings)),
+                services.requiringClusterData(RouteSpec.get("/v1/posts/{post}/settings", settings::getPostSettings)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/posts/{post}/settings", settings::putPostSettings),
-                services.afterInitialSync(RouteSpec.changeWithBody(HttpMethod.POST, WarmRoute.PATH, warm)),
-                services.afterInitialSync(
+                services.requiringClusterData(RouteSpec.changeWithBody(HttpMethod.POST, WarmRoute.PATH, warm)),
+                services.requiringClusterData(
                         RouteSpec.get("/v1/me/settings", services.forOwnUsers(settings::getUserSettings))),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::putUserSettings),
                 RouteSpec.get("/v1/regions", inspect::regions).allowAnyone(),

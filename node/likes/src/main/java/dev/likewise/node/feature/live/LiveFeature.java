@@ -81,7 +81,7 @@ public final class LiveFeature implements Feature {
                         RouteSpec.get("/v1/relations/{relation}/{target}/stream", Media.EVENTS, this::streamTarget),
                         // A browser can send its token only after the handshake.
                         RouteSpec.get("/v1/live", Media.NONE, new SocketRoute()).allowAnyone())
-                .map(spec -> services.afterInitialSync(spec))
+                .map(spec -> services.requiringClusterData(spec))
                 .toList();
     }
 

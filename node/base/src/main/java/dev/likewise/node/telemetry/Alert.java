@@ -132,7 +132,7 @@ public enum Alert {
             "This is not urgent, but find the cause before the next peak."),
     LATENCY_HIGH(
             WARNING,
-            ofMinutes(5),
+            ofMinutes(10),
             "{} responds slowly to {} of its {}",
             SAFE,
             "Requests succeed, but users wait longer.",

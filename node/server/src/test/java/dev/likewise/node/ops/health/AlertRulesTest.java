@@ -123,13 +123,16 @@ class AlertRulesTest {
         for (String window : List.of("5m", "30m", "1h", "6h")) {
             JsonNode all = rules.get(budget.sampleName() + ":increase" + window);
             JsonNode failed = rules.get(errors + ":increase" + window);
-            JsonNode slow = rules.get("likewise:slow_" + budget.label() + ":increase" + window);
             assertThat(all.get("expr").asText()).contains(requests + "}");
             assertThat(failed.get("expr").asText()).contains(requests + ",status=~\"5..\"}");
-            assertThat(slow.get("expr").asText()).contains(requests + ",status!~\"[45]..\"}", good, goodIfStrict);
-            assertThat(List.of(all, failed, slow))
+            assertThat(List.of(all, failed))
                     .map(rule -> rule.at("/labels/slo").asText())
                     .containsOnly(budget.label());
+        }
+        for (String window : List.of("5m", "1h", "6h")) {
+            JsonNode slow = rules.get("likewise:slow_" + budget.label() + ":increase" + window);
+            assertThat(slow.get("expr").asText()).contains(requests + ",status!~\"[45]..\"}", good, goodIfStrict);
+            assertThat(slow.at("/labels/slo").asText()).isEqualTo(budget.label());
         }
     }
 }

@@ -195,6 +195,29 @@ final class ErasureScenarios extends Scenarios {
                 "the report is removed", !cluster.world.node(2).register(report).present());
     }
 
+    @Script("the erasing node has the copy of a reported text, but receives the report only after a restart")
+    void reportLagsBehindItsCopy() {
+        startWithDisasters(PLAN.with(new ShardPlacement(16, 16)));
+        FeatureWorkload users = new FeatureWorkload(cluster.world);
+        RegisterKey reply = replyOfUser(users, Cluster.POST);
+        RegisterKey report = new RegisterKey(Subject.reports(Cluster.POST, reply.element()), "cy");
+        SimNode eraser = cluster.world.node(0);
+        stall(1, 0, USER, report);
+        stall(2, 0, USER, report);
+        users.report(cluster.world.node(1), reply, "cy");
+        cluster.run(REPLICATION_MILLIS);
+        List<PresentElement> copies =
+                eraser.process().reads().elementsAfter(Subject.reportedTexts(Cluster.POST, reply.element()), "", 1);
+        cluster.require(
+                "node 0 has only the copy",
+                !copies.isEmpty() && !eraser.register(report).present());
+        eraseAndExpectToWait(0, USER, 1, 2);
+        eraser.crash();
+        eraser.boot();
+        complete(USER);
+        cluster.require("the report is removed", !eraser.register(report).present());
+    }
+
     @Script("a node erases a post, and loses its disk when all but the removal of a reply has replicated")
     void erasureLosesAReply() {
         startWithDisasters(PLAN);

@@ -47,6 +47,17 @@ enum StabilityMutation implements Mutation {
                     .toList();
         }
     },
+    /** An erasure finds a report only through its comment, which an earlier pass may have deleted. */
+    LATE_REPORTS_NOT_ERASED(Detector.scenario("report-lags-behind-its-copy")) {
+        @Override
+        public List<PendingWrite> erasureWrites(List<PendingWrite> correct) {
+            boolean deletes = correct.stream()
+                    .anyMatch(write -> write.key().subject().relation().holdsComments());
+            return correct.stream()
+                    .filter(write -> deletes || write.key().subject().relation() != Relation.REPORT)
+                    .toList();
+        }
+    },
     /** An erasure knows only the built-in relations. */
     NAMED_RELATIONS_NOT_ERASED(Detector.scenario("follows-during-a-partition")) {
         @Override

@@ -16,8 +16,10 @@ import dev.likewise.node.api.PendingWrite;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.replication.replica.Input.BackdatedWrite;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -57,6 +59,8 @@ final class DataRemover {
     /** Whether the current call of {@link #removeData} has found a comment or something attached to one. */
     private boolean foundComments;
 
+    private final Set<RegisterKey> keptCopies = new LinkedHashSet<>();
+
     /** @param now the timestamp of the writes */
     DataRemover(RegisterScan store, HybridTimestamp now, Consumer<PendingWrite> writes) {
         this.store = store;
@@ -73,9 +77,10 @@ final class DataRemover {
                 .toList();
     }
 
-    /** Makes one pass over the data of a user or post, except for {@link #hidingRegisters}. */
+    /** Makes one pass over the data of a user or post, except for {@link #hidingRegisters} and {@link #keptCopies}. */
     PassResult removeData(Erasure erasure) {
         foundComments = false;
+        keptCopies.clear();
         removeNamed(erasure);
         if (erasure.kind() == Erasure.Kind.USER) {
             removeUser(erasure.id());
@@ -83,6 +88,14 @@ final class DataRemover {
             removePost(erasure.id());
         }
         return foundComments ? PassResult.UNFINISHED : PassResult.CLEAN;
+    }
+
+    /**
+     * Returns the reported texts that the last call of {@link #removeData} has found. Once a comment is deleted, only
+     * they lead from its author to its reports, which are separate writes and may not have arrived yet.
+     */
+    List<RegisterKey> keptCopies() {
+        return List.copyOf(keptCopies);
     }
 
     /** Returns the registers that hide the other data: the flag of a post's count, or the blocks against a user. */
@@ -119,11 +132,11 @@ final class DataRemover {
         store.forEachRow(user, Relation.WROTE, key -> removeText(key, user));
     }
 
-    /** Deletes a user's comment, and removes its reported copies, which may have outlived it, and its reports. */
+    /** Deletes a user's comment, and removes its reports and its pin. A reported copy may have outlived the comment. */
     private void removeText(RegisterKey key, String user) {
         if (store.mayHaveTextOf(key, user)) {
-            foundComments = true;
             removeWithText(key.subject().ownerId(), DerivedEntry.commentOf(key));
+            foundComments |= !keptCopies.contains(key);
             if (key.subject().relation().holdsComments()) {
                 delete(key);
             }
@@ -136,10 +149,20 @@ final class DataRemover {
                 continue;
             }
             if (relation.subject() == IdType.POST_AND_COMMENT) {
-                store.forEachKey(Subject.ofComment(relation, post, comment), this::remove);
+                store.forEachKey(Subject.ofComment(relation, post, comment), this::removeUnlessCopy);
             } else {
                 remove(new RegisterKey(new Subject(relation, post), comment));
             }
+        }
+    }
+
+    private void removeUnlessCopy(RegisterKey key) {
+        if (store.register(key)
+                .flatMap(held -> DerivedEntry.authorOf(key, held.kind(), held.body()))
+                .isPresent()) {
+            keptCopies.add(key);
+        } else {
+            remove(key);
         }
     }
 

@@ -171,6 +171,14 @@ public final class ErasureRounds {
         forEachOwnRequest(node, writes, (request, remover) -> {
             PassResult previous = last.remove(request);
             PassResult result = remover.removeData(request.erasure());
+            List<RegisterKey> copies = remover.keptCopies();
+            if (!copies.isEmpty()) {
+                // All members have had the deletions for a round, so this pass has found all reports.
+                if (previous != null && result == PassResult.CLEAN) {
+                    copies.forEach(remover::remove);
+                }
+                result = PassResult.UNFINISHED;
+            }
             List<RegisterKey> hiding = remover.hidingRegisters(request.erasure());
             if (!hiding.isEmpty()) {
                 result = PassResult.UNFINISHED;

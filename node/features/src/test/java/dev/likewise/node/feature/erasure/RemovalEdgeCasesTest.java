@@ -70,6 +70,17 @@ class RemovalEdgeCasesTest {
         return new DataRemover(scan, STAMP.time(), write -> written.add(write.key())).removeData(erasure);
     }
 
+    /** Requests the erasure of a user. The writes are only recorded, so each round sees the same store. */
+    private ErasureRounds eraseForRounds(String user, int count) {
+        put(new Erasure(Erasure.Kind.USER, user).requestKey(), CountingRule.put(0, Body.NONE));
+        ErasureRounds rounds = new ErasureRounds(store, new ShardPlacement(1, 1));
+        for (int round = 0; round < count; round++) {
+            rounds.pass(aloneAt(2), write -> written.add(write.key()));
+            rounds.passIsDurable();
+        }
+        return rounds;
+    }
+
     private static PassContext aloneAt(long wallMicros) {
         MemberTable members = MemberTable.EMPTY.with(STAMP.replica(), ClusterMember.UNKNOWN);
         ShardView view = new ShardView(
@@ -114,21 +125,36 @@ class RemovalEdgeCasesTest {
                 new Comment(CommentStatus.VISIBLE, "bob", "hi").add(STAMP.time()));
         put(copy.key("p1", "c"), CountingRule.put(0, copy.body()));
 
-        assertThat(erase(Erasure.Kind.USER, "ann")).isEqualTo(PassResult.UNFINISHED);
+        eraseForRounds("ann", 2);
+
         assertThat(written).containsExactly(copy.key("p1", "c"));
     }
 
     @Test
-    void reportThatRacedWithTheDeletionIsRemovedWithItsCopy() {
+    void reportThatRacedWithTheDeletionIsRemovedARoundBeforeItsCopy() {
         ReportedText copy = new ReportedText("ann", "hello");
         RegisterKey report = new RegisterKey(Subject.reports("p1", "c"), "bob");
         put(COMMENT, Comment.DELETED.add(STAMP.time()));
         put(copy.key("p1", "c"), CountingRule.put(0, copy.body()));
         put(report, CountingRule.put(0, new CommentReport("says hello", 0).body()));
 
-        erase(Erasure.Kind.USER, "ann");
+        ErasureRounds rounds = eraseForRounds("ann", 1);
+        assertThat(written).containsExactly(report);
 
-        assertThat(written).containsExactlyInAnyOrder(copy.key("p1", "c"), report);
+        rounds.pass(aloneAt(2), write -> written.add(write.key()));
+        assertThat(written).endsWith(copy.key("p1", "c"));
+    }
+
+    @Test
+    void copyStaysInThePassThatDeletesItsComment() {
+        ReportedText copy = new ReportedText("ann", "hello");
+        ErasureRounds rounds = eraseForRounds("ann", 1);
+        put(COMMENT, new Comment(CommentStatus.VISIBLE, "ann", "hello").add(STAMP.time()));
+        put(copy.key("p1", "c"), CountingRule.put(0, copy.body()));
+
+        rounds.pass(aloneAt(2), write -> written.add(write.key()));
+
+        assertThat(written).containsExactly(COMMENT);
     }
 
     /** A member can report a comment whose deletion, by someone else, this node had before the last round. */

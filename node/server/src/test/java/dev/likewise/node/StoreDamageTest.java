@@ -5,6 +5,7 @@ import static dev.likewise.node.TestCluster.likes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
@@ -12,12 +13,16 @@ import dev.likewise.node.api.AuditReport.AuditState;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.runtime.disk.DataFiles;
+import dev.likewise.node.runtime.disk.FileDamage;
 import dev.likewise.node.runtime.disk.Loss;
 import dev.likewise.node.runtime.disk.QuarantinedStore;
 import dev.likewise.node.runtime.disk.Restore;
 import dev.likewise.node.telemetry.Health.HealthIssue;
+import dev.likewise.node.telemetry.Health.Step;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -82,6 +87,50 @@ class StoreDamageTest {
         awaitTotals(299, us, eu);
         awaitAlert(us, QUARANTINED);
         assertThat(MeasuredCluster.scrape(us).sum("likewise_store_damaged")).isZero();
+    }
+
+    /** Without its log, the store is older than the peer knows it to be, like a volume snapshot. */
+    @Test
+    void nodeThatHasLostAWholeRunRebuildsAtItsAddress() throws Exception {
+        loseTheLogOfARun();
+
+        Node us = cluster.start(cluster.config("us"));
+
+        awaitTotals(200, us, cluster.get("eu"));
+        awaitAlert(us, QUARANTINED);
+    }
+
+    @Test
+    void nodeThatHasLostAWholeRunAsksAtAnotherAddressAndItsAdviceWorks() throws Exception {
+        loseTheLogOfARun();
+        Node eu = cluster.get("eu");
+
+        Node us = cluster.start(cluster.config("us").with("gossip", "127.0.0.1:" + FreePorts.next()));
+
+        assertThat(awaitAlert(us, "LikewiseClusterConflict").steps())
+                .extracting(Step::command)
+                .singleElement(STRING)
+                .contains("cluster join " + eu.view().members().cluster());
+        assertThat(QuarantinedStore.all(dir.resolve("us"))).isEmpty();
+        TestCluster.join(us, eu);
+        awaitTotals(200, us, eu);
+    }
+
+    /** Crashes {@code us} after a run whose likes {@code eu} has received, and empties its write-ahead log. */
+    private void loseTheLogOfARun() throws Exception {
+        likes(cluster.bootstrap("us"), 0, 100);
+        awaitTotals(100, cluster.bootstrap("eu"));
+        cluster.stop("us");
+        likes(cluster.bootstrap("us"), 100, 200);
+        awaitTotals(200, cluster.get("eu"));
+        FileDamage.saveCrashImage(dir.resolve("us"), dir.resolve("crashed"));
+        cluster.stop("us");
+        FileDamage.copy(dir.resolve("crashed"), dir.resolve("us"));
+        try (DirectoryStream<Path> logs = Files.newDirectoryStream(dir.resolve("us/db"), "*.wal")) {
+            for (Path log : logs) {
+                Files.write(log, new byte[0]);
+            }
+        }
     }
 
     @Test

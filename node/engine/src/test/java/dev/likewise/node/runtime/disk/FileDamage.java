@@ -1,5 +1,7 @@
 package dev.likewise.node.runtime.disk;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.likewise.common.Trees;
 import dev.likewise.replication.wire.Chain;
 import java.io.IOException;
@@ -66,8 +68,13 @@ public enum FileDamage {
         return digests;
     }
 
+    /** Copies the files as {@code kill -9} would leave them, at a moment when they do not change. */
+    public static void saveCrashImage(Path from, Path to) {
+        await().ignoreExceptions().until(() -> digests(copy(from, to)).equals(digests(from)));
+    }
+
     /** Replaces a directory with a copy of another. */
-    static Path copy(Path from, Path to) throws IOException {
+    public static Path copy(Path from, Path to) throws IOException {
         Trees.remove(to);
         for (String name : files(from)) {
             Files.createDirectories(to.resolve(name).getParent());

@@ -12,6 +12,7 @@ import dev.likewise.node.runtime.store.RocksNodeStore;
 import dev.likewise.node.runtime.store.Tampering;
 import dev.likewise.node.security.VisitorKeyFile;
 import dev.likewise.node.telemetry.Health.Danger;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -68,6 +70,10 @@ class RandomDamageTest {
             TABLE + "idempotency_records",
             TABLE + "stage",
             "other");
+
+    /** The nodes keep the addresses of their templates. An older store at a new address would be taken for a copy. */
+    private static final Map<String, Integer> GOSSIP_PORTS =
+            Map.of("us", FreePorts.reserve(), "eu", FreePorts.reserve());
 
     private enum Peer {
         INTACT,
@@ -137,23 +143,18 @@ class RandomDamageTest {
                 cluster.stop("eu");
             }
             model.write(us, 8, random);
-            saveCrashImage(dir.resolve("us"), dir.resolve("crashed"));
+            FileDamage.saveCrashImage(dir.resolve("us"), dir.resolve("crashed"));
         }
         return model;
     }
 
     private static NodeConfig config(TestCluster cluster, String region, boolean withPeer) {
         return cluster.config(region)
+                .with("gossip", "127.0.0.1:" + GOSSIP_PORTS.get(region))
                 .with("auth", withPeer ? "none" : "none,visitor")
                 .with("memory-budget", "32MiB")
                 .with("audit-interval", "4s")
                 .with("drain-timeout", "200ms");
-    }
-
-    /** Copies the files as {@code kill -9} would leave them, at a moment when they do not change. */
-    private static void saveCrashImage(Path from, Path to) {
-        await().ignoreExceptions()
-                .until(() -> FileDamage.digests(FileDamage.copy(from, to)).equals(FileDamage.digests(from)));
     }
 
     static IntStream rounds() {
@@ -242,7 +243,7 @@ class RandomDamageTest {
                 return cluster.get("us");
             }
             if (moment == Moment.RUNNING_THEN_CRASHED) {
-                saveCrashImage(data, dir.resolve("crashed"));
+                FileDamage.saveCrashImage(data, dir.resolve("crashed"));
                 cluster.stop("us");
                 FileDamage.copy(dir.resolve("crashed"), data);
             } else {

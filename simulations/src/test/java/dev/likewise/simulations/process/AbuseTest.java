@@ -171,12 +171,15 @@ class AbuseTest {
                 .forEach(System.out::println);
 
         assertThat(failures).hasSizeLessThanOrEqualTo(HONEST_REQUESTS / 100);
-        double serverErrors = metrics.lines()
+        List<String> serverErrors = metrics.lines()
                 .filter(line ->
                         line.matches("likewise_http_request_duration_seconds_count.*route=\"/v1/.*status=\"5.*"))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .sum();
-        assertThat(serverErrors)
+                .toList();
+        serverErrors.forEach(System.out::println);
+        node.output().lines().filter(line -> line.contains("was paused")).forEach(System.out::println);
+        assertThat(serverErrors.stream()
+                        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                        .sum())
                 .as("rejections of attackers must not look like failures of the server")
                 .isLessThanOrEqualTo(HONEST_REQUESTS / 100.0);
         // Otherwise the attacks would have been too weak to prove anything.

@@ -59,7 +59,7 @@ class AbuseTest {
 
     private static final String[] SIGNS_OF_FAILURE = {".OutOf", "ERROR", "\tat "};
 
-    /** The Helm chart's smallest pod, which has one event loop. This variable overrides the JVM's command line. */
+    /** The Helm chart's smallest pod. This variable overrides the JVM's command line. */
     private static final List<String> SMALL = List.of(
             "env",
             "_JAVA_OPTIONS=-Xmx256m -XX:-UseSerialGC -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError"

@@ -8,6 +8,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.work.Supervisor;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -33,10 +34,12 @@ public final class ReadPool implements AutoCloseable {
      */
     public ReadPool(int size, Budget queued, LongSupplier nanos, Supervisor supervisor) {
         this.nanos = nanos;
-        threads = new FairExecutor(supervisor, "read", size, queued);
-        bulk = new FairExecutor(supervisor, "bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0));
+        LongSupplier cpuNanos = ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime;
+        threads = new FairExecutor(supervisor, "read", size, queued, cpuNanos);
+        bulk = new FairExecutor(
+                supervisor, "bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0), cpuNanos);
         monitoring = new FairExecutor(
-                supervisor, "monitoring", 1, new Budget(Resource.QUEUED_READS, MONITORING_QUEUE_MAX, 0));
+                supervisor, "monitoring", 1, new Budget(Resource.QUEUED_READS, MONITORING_QUEUE_MAX, 0), cpuNanos);
     }
 
     /**

@@ -7,18 +7,90 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.work.Supervisor;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class FairExecutorTest {
+    private final ThreadLocal<Long> cpuNanos = ThreadLocal.withInitial(() -> 0L);
+
+    @Test
+    void cpuBoundAddressesShareAQuarterOfTheThreads() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        AtomicInteger blocked = new AtomicInteger();
+        try (FairExecutor executor = executor(4, new Budget(Resource.QUEUED_READS, 1_000, 25))) {
+            for (int address = 1; address <= 4; address++) {
+                // Cheap tasks do not make up for the expensive one before them.
+                computeAndBlock(executor, new Client(4, address), List.of(30, 0, 0), blocked, resumed);
+            }
+            await().until(() -> blocked.get() > 0);
+
+            CountDownLatch started = new CountDownLatch(4);
+            for (int i = 0; i < 4; i++) {
+                executor.offer(Client.TRUSTED, () -> {
+                    started.countDown();
+                    resumed.join();
+                });
+            }
+            await().until(() -> started.getCount() == 0);
+            assertThat(blocked).hasValue(1);
+            resumed.complete(null);
+            await().until(() -> blocked.get() == 4);
+        }
+    }
+
+    @Test
+    void busyAddressesThatWaitForTheDiskAndBackEndsKeepTheirThreads() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        AtomicInteger blocked = new AtomicInteger();
+        try (FairExecutor executor = executor(4, new Budget(Resource.QUEUED_READS, 1_000, 25))) {
+            for (int address = 1; address <= 2; address++) {
+                computeAndBlock(executor, new Client(4, address), Collections.nCopies(50, 1), blocked, resumed);
+            }
+            computeAndBlock(executor, new Client(4, 3), List.of(5, 5, 5), blocked, resumed);
+            computeAndBlock(executor, new Client(4, 4), List.of(30), blocked, resumed);
+            await().until(() -> blocked.get() == 4);
+
+            computeAndBlock(executor, Client.TRUSTED, List.of(30, 30, 30), blocked, resumed);
+            await().until(() -> blocked.get() == 5);
+            resumed.complete(null);
+        }
+    }
+
+    /** Queues tasks that use the given milliseconds of CPU time, followed by one that blocks. */
+    private void computeAndBlock(
+            FairExecutor executor,
+            Client client,
+            List<Integer> millis,
+            AtomicInteger blocked,
+            CompletableFuture<Void> resumed) {
+        CompletableFuture<Void> allQueued = new CompletableFuture<>();
+        for (int one : millis) {
+            executor.offer(client, () -> {
+                allQueued.join();
+                cpuNanos.set(cpuNanos.get() + TimeUnit.MILLISECONDS.toNanos(one));
+            });
+        }
+        executor.offer(client, () -> {
+            blocked.incrementAndGet();
+            resumed.join();
+        });
+        allQueued.complete(null);
+    }
+
+    private FairExecutor executor(int size, Budget queued) {
+        return new FairExecutor(new Supervisor(), "test", size, queued, cpuNanos::get);
+    }
+
     @Test
     void slowTasksOfOneAddressLeaveThreadsForOthers() {
         CompletableFuture<Void> resumed = new CompletableFuture<>();
-        try (FairExecutor executor =
-                new FairExecutor(new Supervisor(), "test", 4, new Budget(Resource.QUEUED_READS, 100, 25))) {
+        try (FairExecutor executor = executor(4, new Budget(Resource.QUEUED_READS, 100, 25))) {
             CountDownLatch started = new CountDownLatch(3);
             for (int i = 0; i < 4; i++) {
                 executor.offer(new Client(4, 1), resumed::join);
@@ -43,7 +115,7 @@ class FairExecutorTest {
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> resumed = new CompletableFuture<>();
 
-        try (FairExecutor executor = new FairExecutor(new Supervisor(), "test", 1, queued)) {
+        try (FairExecutor executor = executor(1, queued)) {
             executor.offer(Client.TRUSTED, () -> {
                 started.complete(null);
                 resumed.join();

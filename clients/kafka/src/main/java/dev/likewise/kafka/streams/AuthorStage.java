@@ -16,6 +16,7 @@ import dev.likewise.notifications.NotificationStore;
 import dev.likewise.notifications.OptOuts;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,16 +45,18 @@ final class AuthorStage extends Stage<ForAuthor> {
     private final boolean notifies;
     private final NotificationRules.Policy policy;
     private final Supplier<OptOuts> optOutFile;
+    private final Instant startedAt;
 
     private KeyValueStore<String, Long> totals;
     private RuleStore store;
     private OptOuts optOuts;
     private long timersFromMillis;
 
-    AuthorStage(StreamsSettings settings, Supplier<OptOuts> optOutFile) {
+    AuthorStage(StreamsSettings settings, Supplier<OptOuts> optOutFile, Instant startedAt) {
         this.notifies = settings.notifies();
         this.policy = settings.policy();
         this.optOutFile = optOutFile;
+        this.startedAt = startedAt;
     }
 
     static List<StoreBuilder<?>> stores() {
@@ -115,7 +118,7 @@ final class AuthorStage extends Stage<ForAuthor> {
         NotificationRules rules =
                 new NotificationRules(policy, optOuts, store, timersFromMillis, now(), this::send, outcome -> {});
         if (notifies) {
-            rules.start(now());
+            rules.start(startedAt.toEpochMilli());
         }
         step.accept(rules);
         timersFromMillis = rules.finish();

@@ -9,6 +9,7 @@ import dev.likewise.kafka.streams.Emitted.Loaded;
 import dev.likewise.kafka.streams.Emitted.Output;
 import dev.likewise.kafka.streams.Emitted.RegisterChanged;
 import dev.likewise.notifications.OptOuts;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +47,12 @@ final class LikesTopology {
 
     private LikesTopology() {}
 
-    static Topology build(StreamsSettings settings) {
-        return new LikesTopology().connect(settings);
+    /** @param startedAt the start of the application; if it enables notifications, they cover activities from then on */
+    static Topology build(StreamsSettings settings, Instant startedAt) {
+        return new LikesTopology().connect(settings, startedAt);
     }
 
-    private Topology connect(StreamsSettings settings) {
+    private Topology connect(StreamsSettings settings, Instant startedAt) {
         Stream.of(Topic.values()).forEach(topic -> topics.put(topic, settings.topic(topic)));
         Supplier<OptOuts> optOuts = settings.optOuts();
         // Skipping records that the retention has deleted would leave the counts wrong without any sign.
@@ -67,7 +69,7 @@ final class LikesTopology {
         KStream<String, ForAuthor> byAuthor = shuffle("counts-by-author", ForAuthor.class, posts)
                 .merge(shuffle("registers-by-author", ForAuthor.class, merged));
         KStream<String, Emitted> authors =
-                run("author", byAuthor, () -> new AuthorStage(settings, optOuts), AuthorStage.stores());
+                run("author", byAuthor, () -> new AuthorStage(settings, optOuts, startedAt), AuthorStage.stores());
 
         Serde<Output> values = Serdes.serdeFrom(
                 (topic, output) -> Json.write(output.value()),

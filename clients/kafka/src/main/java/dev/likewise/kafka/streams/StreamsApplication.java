@@ -2,6 +2,7 @@ package dev.likewise.kafka.streams;
 
 import dev.likewise.kafka.Topic;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public final class StreamsApplication implements AutoCloseable {
      */
     public StreamsApplication(StreamsSettings settings, boolean restores) throws InterruptedException {
         StreamsConfig kafka = new StreamsConfig(settings.kafka());
-        Topology topology = LikesTopology.build(settings);
+        Topology topology = LikesTopology.build(settings, Instant.now());
         Provisioning.run(settings, kafka, topology);
         streams = new KafkaStreams(topology, kafka);
         streams.setUncaughtExceptionHandler(error -> {

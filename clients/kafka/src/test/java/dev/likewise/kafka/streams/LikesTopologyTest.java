@@ -74,7 +74,8 @@ class LikesTopologyTest {
         Properties kafka = new Properties();
         kafka.putAll(settings.kafka());
         kafka.put("state.dir", dir.toString());
-        driver = new TopologyTestDriver(LikesTopology.build(settings), kafka, START.minusSeconds(1));
+        driver = new TopologyTestDriver(
+                LikesTopology.build(settings, START.minusSeconds(60)), kafka, START.minusSeconds(1));
         input = driver.createInputTopic(
                 settings.topic(Topic.CHANGES), new StringSerializer(), new ByteArraySerializer());
         driver.advanceWallClockTime(Duration.ofSeconds(1));
@@ -428,6 +429,18 @@ class LikesTopologyTest {
         assertThat(readers.fields(Topic.NOTIFICATIONS, "recipient", "text"))
                 .containsExactlyInAnyOrder(
                         "writer bob and ann liked your post", "writer Your post has reached 4 likes");
+    }
+
+    @Test
+    void likeWhileTheApplicationWaitedForItsPartitionsNotifies() {
+        send(
+                FeedRecord.Type.CHANGED,
+                register(Relation.AUTHOR, "p", "writer", 1, -5),
+                like("p", "earlier", -2),
+                like("p", "ann", -1));
+        pass(Duration.ofMinutes(1));
+
+        assertThat(readers.fields(Topic.NOTIFICATIONS, "text")).containsExactly("ann liked your post");
     }
 
     @Test

@@ -8,8 +8,10 @@ import dev.likewise.kafka.streams.StreamsApplication;
 import dev.likewise.kafka.streams.StreamsSettings;
 import java.io.IOException;
 import java.io.Reader;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +118,9 @@ public final class Main {
 
     private static StreamsApplication startStreams(Map<String, String> settings, boolean restores)
             throws InterruptedException {
-        StreamsApplication application = new StreamsApplication(new StreamsSettings(settings), restores);
+        Instant startedAt =
+                Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
+        StreamsApplication application = new StreamsApplication(new StreamsSettings(settings), restores, startedAt);
         Runtime.getRuntime().addShutdownHook(new Thread(application::close));
         return application;
     }

@@ -28,11 +28,13 @@ public final class StreamsApplication implements AutoCloseable {
      * Creates the missing topics, which blocks, and starts processing in the background.
      *
      * @param restores whether to discard the local state, and restore it from Kafka
+     * @param startedAt if this run enables notifications, they cover the activities from this time on
      * @throws KafkaException if the settings or the Kafka cluster are unusable
      */
-    public StreamsApplication(StreamsSettings settings, boolean restores) throws InterruptedException {
+    public StreamsApplication(StreamsSettings settings, boolean restores, Instant startedAt)
+            throws InterruptedException {
         StreamsConfig kafka = new StreamsConfig(settings.kafka());
-        Topology topology = LikesTopology.build(settings, Instant.now());
+        Topology topology = LikesTopology.build(settings, startedAt);
         Provisioning.run(settings, kafka, topology);
         streams = new KafkaStreams(topology, kafka);
         streams.setUncaughtExceptionHandler(error -> {
